@@ -39,19 +39,35 @@ function bundleSingleFiles(): Plugin {
     apply: 'build',
     async writeBundle({ dir: outDir }) {
       if (outDir === undefined) return
-      for (const [name, file] of Object.entries(singleFiles)) await build({
-        root, configFile: false, logLevel: 'warn', publicDir: false,
-        ssr: { noExternal: true },
-        build: {
-          ssr: true, outDir, emptyOutDir: false, target: NODE_TARGET, minify: false, reportCompressedSize: false,
-          rolldownOptions: { checks, input: { [name]: file }, output: { format: 'es', entryFileNames: '[name].js', codeSplitting: false } },
-        },
-      })
+      for (const [name, file] of Object.entries(singleFiles))
+        await build({
+          root,
+          configFile: false,
+          logLevel: 'warn',
+          publicDir: false,
+          ssr: { noExternal: true },
+          build: {
+            ssr: true,
+            outDir,
+            emptyOutDir: false,
+            target: NODE_TARGET,
+            minify: false,
+            reportCompressedSize: false,
+            rolldownOptions: {
+              checks,
+              input: { [name]: file },
+              output: { format: 'es', entryFileNames: '[name].js', codeSplitting: false },
+            },
+          },
+        })
     },
   }
 }
 
-/** Vite gives a worker a bundle of its own. As an entry of the page's bundle, it shares the simulator and the core with the page. */
+/**
+ * Vite gives a worker a bundle of its own. As an entry of the page's bundle, it shares the simulator and the core with
+ * the page.
+ */
 const workersShareChunks: Plugin = {
   name: 'quorate:workers-share-chunks',
   apply: 'build',
@@ -78,7 +94,8 @@ const main = {
     // Schemas are small and on the way to the first paint: bundled. Everything else stays a package.
     externalizeDeps: { exclude: ['valibot'] },
     rolldownOptions: {
-      checks, input: present(mainEntries),
+      checks,
+      input: present(mainEntries),
       output: { format: 'es' as const, entryFileNames: '[name].js', chunkFileNames: 'chunks/[name]-[hash].js' },
     },
   },
@@ -89,7 +106,11 @@ const preload = {
     target: NODE_TARGET,
     externalizeDeps: false,
     // A sandboxed preload script is CommonJS and one file.
-    rolldownOptions: { checks, input: { index: preloadEntry }, output: { format: 'cjs' as const, entryFileNames: '[name].cjs', codeSplitting: false } },
+    rolldownOptions: {
+      checks,
+      input: { index: preloadEntry },
+      output: { format: 'cjs' as const, entryFileNames: '[name].cjs', codeSplitting: false },
+    },
   },
 }
 

@@ -10,7 +10,18 @@ const IMPURE_PROPERTIES = [
   { object: 'Math', property: 'random', message: 'Pure code takes randomness from a Random that it is given.' },
   { object: 'performance', property: 'now', message: 'Pure code takes time as an input.' },
 ]
-const IMPURE_GLOBALS = ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask', 'process', 'crypto', 'performance', 'console', 'fetch', 'Buffer']
+const IMPURE_GLOBALS = [
+  'setTimeout',
+  'setInterval',
+  'setImmediate',
+  'queueMicrotask',
+  'process',
+  'crypto',
+  'performance',
+  'console',
+  'fetch',
+  'Buffer',
+]
 const IMPURE_SYNTAX = [
   { selector: "NewExpression[callee.name='Date'][arguments.length=0]", message: 'Pure code takes time as an input.' },
   { selector: 'AwaitExpression', message: 'Pure code is synchronous: one input in, effects out.' },

@@ -4,13 +4,17 @@ import { defineConfig } from '@playwright/test'
 import type { Options } from './test/e2e/support'
 
 const output = process.env['QUORATE_E2E_OUTPUT'] ?? path.join(import.meta.dirname, 'test-results', 'e2e')
-/** What only the real window has, the first hour and one night in it, hosts over SSH, a real stack, and a group of each kind. The other stories are told in a browser, which shows the same pages. */
+/**
+ * What only the real window has, the first hour and one night in it, hosts over SSH, a real stack, and a group of each
+ * kind. The other stories are told in a browser, which shows the same pages.
+ */
 const IN_WINDOW = /\/(hosts|life|night|security|sandbox|sandbox-protocols|stack|theory-link)\.spec\.ts$/
 
 export default defineConfig<Options>({
   testDir: 'test/e2e',
   outputDir: path.join(output, 'tests'),
-  // Members in Electron share its part of the processor with the page. Beside a second story on two cores, the page starves.
+  // Members in Electron share its part of the processor with the page. Beside a second story on two cores, the page
+  // starves.
   workers: availableParallelism() > 2 ? 2 : 1,
   fullyParallel: false,
   timeout: 90_000,

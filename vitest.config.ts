@@ -4,17 +4,42 @@ import { runnerImport, type Plugin } from 'vite'
 import { defineConfig } from 'vitest/config'
 
 const UNIT = ['src/{core,contract,wire,runtime,main,preload,sim,theory}/**/*.test.ts', 'test/scenarios/**/*.test.ts']
-/** Unit tests share a process, so that each module is loaded once. A file that replaces a module needs a process of its own. */
-const MOCKING = globSync(UNIT, { cwd: import.meta.dirname }).filter((file) => readFileSync(`${import.meta.dirname}/${file}`, 'utf8').includes('vi.mock('))
-/** They measure time, have fixed ports, or need a leader to stay in office under load. All other stories wait more than they work, and run side by side. */
-const ALONE = ['adversity', 'crash', 'etcd', 'large-answers', 'late-console', 'older-data', 'options', 'pbft', 'probe-kinds', 'serve', 'serve-recording', 'strangers/*'].map((name) => `test/integration/${name}.test.ts`)
+/**
+ * Unit tests share a process, so that each module is loaded once. A file that replaces a module needs a process of its
+ * own.
+ */
+const MOCKING = globSync(UNIT, { cwd: import.meta.dirname }).filter((file) =>
+  readFileSync(`${import.meta.dirname}/${file}`, 'utf8').includes('vi.mock('),
+)
+/**
+ * They measure time, have fixed ports, or need a leader to stay in office under load. All other stories wait more than
+ * they work, and run side by side.
+ */
+const ALONE = [
+  'adversity',
+  'crash',
+  'etcd',
+  'large-answers',
+  'late-console',
+  'older-data',
+  'options',
+  'pbft',
+  'probe-kinds',
+  'serve',
+  'serve-recording',
+  'strangers/*',
+].map((name) => `test/integration/${name}.test.ts`)
 /** Real engines, two at a time. */
 const ENGINES = 'test/integration/engines/*.test.ts'
 /** Real processes on a slow machine. */
 const PATIENT = { environment: 'node', globalSetup: './test/integration/support/bundle.ts' } as const
 
-const { module: { plantedBugs } } = await runnerImport<{ plantedBugs: () => Plugin }>('./test/simulation/planted/plugin.ts')
-const { module: { bundledTests } } = await runnerImport<{ bundledTests: () => Plugin }>('./test/simulation/bundled.ts')
+const {
+  module: { plantedBugs },
+} = await runnerImport<{ plantedBugs: () => Plugin }>('./test/simulation/planted/plugin.ts')
+const {
+  module: { bundledTests },
+} = await runnerImport<{ bundledTests: () => Plugin }>('./test/simulation/bundled.ts')
 
 export default defineConfig({
   // Tests may plant bugs; production builds have none.
@@ -28,17 +53,80 @@ export default defineConfig({
     // The default leaves one core to the user, which is half of a small machine.
     maxWorkers: '100%',
     projects: [
-      { extends: true, test: { name: 'unit', environment: 'node', include: UNIT, exclude: MOCKING, isolate: false, unstubEnvs: true, setupFiles: './test/patience.ts' } },
-      { extends: true, test: { name: 'mocking', environment: 'node', include: MOCKING, setupFiles: './test/patience.ts' } },
-      { extends: true, plugins: [vue()], test: { name: 'renderer', environment: 'happy-dom', include: ['src/renderer/**/*.test.ts'] } },
-      { extends: true, plugins: [bundledTests()], test: { name: 'simulation', environment: 'node', include: ['test/simulation/**/*.test.ts'], testTimeout: 1_500_000 } },
+      {
+        extends: true,
+        test: {
+          name: 'unit',
+          environment: 'node',
+          include: UNIT,
+          exclude: MOCKING,
+          isolate: false,
+          unstubEnvs: true,
+          setupFiles: './test/patience.ts',
+        },
+      },
+      {
+        extends: true,
+        test: { name: 'mocking', environment: 'node', include: MOCKING, setupFiles: './test/patience.ts' },
+      },
+      {
+        extends: true,
+        plugins: [vue()],
+        test: { name: 'renderer', environment: 'happy-dom', include: ['src/renderer/**/*.test.ts'] },
+      },
+      {
+        extends: true,
+        plugins: [bundledTests()],
+        test: {
+          name: 'simulation',
+          environment: 'node',
+          include: ['test/simulation/**/*.test.ts'],
+          testTimeout: 1_500_000,
+        },
+      },
       { extends: true, test: { name: 'package', environment: 'node', include: ['test/package/*.test.ts'] } },
-      { extends: true, test: { name: 'architecture', environment: 'node', include: ['test/architecture/**/*.test.ts'] } },
-      { extends: true, test: { name: 'together', ...PATIENT, include: ['test/integration/**/*.test.ts'], exclude: [...ALONE, ENGINES], maxWorkers: 3, sequence: { groupOrder: 1 } } },
-      { extends: true, test: { name: 'engines', ...PATIENT, include: [ENGINES], hookTimeout: 300_000, maxWorkers: 2, sequence: { groupOrder: 4 } } },
-      { extends: true, test: { name: 'nightly', ...PATIENT, include: ['test/nightly/**/*.test.ts'], hookTimeout: 300_000, maxWorkers: 1, sequence: { groupOrder: 3 } } },
+      {
+        extends: true,
+        test: { name: 'architecture', environment: 'node', include: ['test/architecture/**/*.test.ts'] },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'together',
+          ...PATIENT,
+          include: ['test/integration/**/*.test.ts'],
+          exclude: [...ALONE, ENGINES],
+          maxWorkers: 3,
+          sequence: { groupOrder: 1 },
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'engines',
+          ...PATIENT,
+          include: [ENGINES],
+          hookTimeout: 300_000,
+          maxWorkers: 2,
+          sequence: { groupOrder: 4 },
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'nightly',
+          ...PATIENT,
+          include: ['test/nightly/**/*.test.ts'],
+          hookTimeout: 300_000,
+          maxWorkers: 1,
+          sequence: { groupOrder: 3 },
+        },
+      },
       // Real clusters share two cores with what they are asked.
-      { extends: true, test: { name: 'integration', ...PATIENT, include: ALONE, maxWorkers: 1, sequence: { groupOrder: 2 } } },
+      {
+        extends: true,
+        test: { name: 'integration', ...PATIENT, include: ALONE, maxWorkers: 1, sequence: { groupOrder: 2 } },
+      },
     ],
   },
 })

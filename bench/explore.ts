@@ -1,6 +1,6 @@
-// npm run bench -- explore [--protocol raft|paxos|pbft] [--states N] [--seconds N] [--scope NAME] [--order breadth|progress]: explores
-// small clusters state by state and prints JSON: states, steps, depth, whether that was all of them, CPU time. How far it is goes
-// to standard error.
+// npm run bench -- explore [--protocol raft|paxos|pbft] [--states N] [--seconds N] [--scope NAME] [--order
+// breadth|progress]: explores small clusters state by state and prints JSON: states, steps, depth, whether that was all
+// of them, CPU time. How far it is goes to standard error.
 import { parseArgs } from 'node:util'
 import { explore, paxosSubject, pbftSubject, raftSubject, type Explored, type ExploreScope } from '../src/sim/explore'
 
@@ -8,7 +8,10 @@ const MIB = 1024 * 1024
 
 const { values } = parseArgs({
   options: {
-    protocol: { type: 'string' }, scope: { type: 'string' }, states: { type: 'string', default: '300000' }, seconds: { type: 'string', default: '600' },
+    protocol: { type: 'string' },
+    scope: { type: 'string' },
+    states: { type: 'string', default: '300000' },
+    seconds: { type: 'string', default: '600' },
     order: { type: 'string', default: 'breadth' },
   },
 })
@@ -20,17 +23,23 @@ const order = values.order === 'progress' ? 'progress' : 'breadth'
 type Search = (scope: ExploreScope, onProgress: (states: number, level: number) => boolean) => Explored
 const SEARCHES: Readonly<Record<string, Search>> = {
   raft: (scope, onProgress) => explore({ subject: raftSubject(), scope, order, onProgress }),
-  'raft-asks-first': (scope, onProgress) => explore({ subject: raftSubject({ asksFirst: true }), scope, order, onProgress }),
+  'raft-asks-first': (scope, onProgress) =>
+    explore({ subject: raftSubject({ asksFirst: true }), scope, order, onProgress }),
   paxos: (scope, onProgress) => explore({ subject: paxosSubject(), scope, order, onProgress }),
   pbft: (scope, onProgress) => explore({ subject: pbftSubject(), scope, order, onProgress }),
 }
 
 const ONE = { termsMax: 1, proposalsMax: 1, crashesMax: 0, beatsMax: 0, statesMax }
 const SCOPES: Readonly<Record<string, Omit<ExploreScope, 'nodes'>>> = {
-  one: ONE, beat: { ...ONE, beatsMax: 1 }, crash: { ...ONE, crashesMax: 1 }, entries: { ...ONE, proposalsMax: 2 },
+  one: ONE,
+  beat: { ...ONE, beatsMax: 1 },
+  crash: { ...ONE, crashesMax: 1 },
+  entries: { ...ONE, proposalsMax: 2 },
   'entries-crash': { ...ONE, proposalsMax: 2, crashesMax: 1 },
-  terms: { ...ONE, termsMax: 2 }, 'terms-two-candidates': { ...ONE, termsMax: 2, candidates: ['n1', 'n2'] },
-  'terms-entries': { ...ONE, termsMax: 2, proposalsMax: 2 }, 'terms-crash': { ...ONE, termsMax: 2, crashesMax: 1 },
+  terms: { ...ONE, termsMax: 2 },
+  'terms-two-candidates': { ...ONE, termsMax: 2, candidates: ['n1', 'n2'] },
+  'terms-entries': { ...ONE, termsMax: 2, proposalsMax: 2 },
+  'terms-crash': { ...ONE, termsMax: 2, crashesMax: 1 },
   whole: { ...ONE, termsMax: 2, proposalsMax: 2, crashesMax: 1 },
 }
 
@@ -53,7 +62,15 @@ for (const [name, search] of Object.entries(SEARCHES)) {
       return seconds() > secondsMax
     })
     const cpuSeconds = Math.round(seconds() * 10) / 10
-    results.push({ protocol: name, scope, order, ...explored, cpuSeconds, statesPerSecond: Math.round(explored.states / seconds()), residentMib: Math.round(process.memoryUsage().rss / MIB) })
+    results.push({
+      protocol: name,
+      scope,
+      order,
+      ...explored,
+      cpuSeconds,
+      statesPerSecond: Math.round(explored.states / seconds()),
+      residentMib: Math.round(process.memoryUsage().rss / MIB),
+    })
     if (explored.violation) process.exitCode = 1
   }
 }

@@ -1,6 +1,6 @@
 /**
- * From kill -9 of the leader to the next committed write. Raft first, then Multi-Paxos, the primary and the head beside it.
- * Options: --times 50
+ * From kill -9 of the leader to the next committed write. Raft first, then Multi-Paxos, the primary and the head beside
+ * it. Options: --times 50
  */
 import { parseArgs } from 'node:util'
 import type { ProtocolName } from '../src/core/machine'
@@ -12,7 +12,8 @@ const OF_RAFT_MAX = 1.5
 
 const { values } = parseArgs({ options: { times: { type: 'string', default: '50' } } })
 
-const measure = (protocol: ProtocolName) => withCluster(protocol, (cluster) => failovers(cluster, { times: Number(values.times), signal: 'SIGKILL' }))
+const measure = (protocol: ProtocolName) =>
+  withCluster(protocol, (cluster) => failovers(cluster, { times: Number(values.times), signal: 'SIGKILL' }))
 
 const raft = await measure('raft')
 const paxos = await measure('paxos')

@@ -1,6 +1,7 @@
 /**
- * npm run bench -- healthy-hour: runs three members under the default load for an hour, and prints the alerts and incidents that came of it. It writes
- * what the members said to the file that `healthy-hour.test.ts` plays through the rules.
+ * npm run bench -- healthy-hour: runs three members under the default load for an hour, and prints the alerts and
+ * incidents that came of it. It writes what the members said to the file that `healthy-hour.test.ts` plays through the
+ * rules.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -20,14 +21,17 @@ const [START_MS, HOUR_MS, LOOK_EVERY_MS] = [20_000, 3_600_000, 200]
 const FILE = 'test/scenarios/incidents/healthy-hour.ndjson.br'
 
 /** No rule reads these, and they would be most of the file. */
-const LEFT_OUT = /^(extras|bytes|inUseBytes|bytesPerSecond|messagesPerSecond|memory-bytes|proposals-pending|\w+-p\d+-ms)$/
+const LEFT_OUT =
+  /^(extras|bytes|inUseBytes|bytesPerSecond|messagesPerSecond|memory-bytes|proposals-pending|\w+-p\d+-ms)$/
 /** Rounded up to a power of two, so that each is at least as bad as it was. */
 const ROUNDED = /^(rttMs|silentForMs|flush-sustained-ms)$/
 
 function thinned(key: string, value: unknown): unknown {
   if (LEFT_OUT.test(key)) return key === 'extras' || key === 'messagesPerSecond' ? {} : { unknown: 'not-measured' }
   if (typeof value !== 'number') return value
-  return ROUNDED.test(key) ? 2 ** Math.ceil(Math.log2(Math.max(value, key === 'silentForMs' ? 256 : 16))) : Math.round(value)
+  return ROUNDED.test(key)
+    ? 2 ** Math.ceil(Math.log2(Math.max(value, key === 'silentForMs' ? 256 : 16)))
+    : Math.round(value)
 }
 
 function value<Value>(result: Result<Value>): Value {
@@ -37,10 +41,21 @@ function value<Value>(result: Result<Value>): Value {
 
 const log = { info: console.error, warn: console.error, error: console.error }
 const dataDirectory = mkdtempSync(path.join(tmpdir(), 'quorate-hour-'))
-const service = value(await createConsole({
-  dataDirectory, version: 'bench', transport: 'loopback', forkAgent: childProcesses({ agentEntry: path.join(import.meta.dirname, 'agent.mjs'), log }), programs: import.meta.dirname,
-  secrets: MEMORY_ONLY, nativeBinding: null, firstCluster: false, log, nowMs: Date.now, notify: () => undefined,
-}))
+const service = value(
+  await createConsole({
+    dataDirectory,
+    version: 'bench',
+    transport: 'loopback',
+    forkAgent: childProcesses({ agentEntry: path.join(import.meta.dirname, 'agent.mjs'), log }),
+    programs: import.meta.dirname,
+    secrets: MEMORY_ONLY,
+    nativeBinding: null,
+    firstCluster: false,
+    log,
+    nowMs: Date.now,
+    notify: () => undefined,
+  }),
+)
 const [near, far] = channelPair()
 service.connect(far)
 const client = clientOver(near)

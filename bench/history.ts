@@ -1,8 +1,8 @@
 /**
- * The metrics history: size and speed of the codec, the whole path into the file, and a cold query. Rates and times are of
- * processor seconds.
- * Data: what this machine's kernel counts (/proc, read now, as node_exporter reads it), and a cluster under a varying load.
- * Options: --seconds 8 (how long /proc is read)
+ * The metrics history: size and speed of the codec, the whole path into the file, and a cold query. Rates and times are
+ * of processor seconds.
+ * Data: what this machine's kernel counts (/proc, read now, as node_exporter reads it), and a cluster under a varying
+ * load. Options: --seconds 8 (how long /proc is read)
  */
 import fs from 'node:fs'
 import os from 'node:os'
@@ -38,7 +38,16 @@ const seconds = (work: () => void): number => {
 
 /** Every number in these files is a series: counters, gauges, averages. */
 function readKernel(): number[] {
-  const files = ['/proc/stat', '/proc/meminfo', '/proc/vmstat', '/proc/net/dev', '/proc/diskstats', '/proc/loadavg', '/proc/self/stat', '/proc/uptime']
+  const files = [
+    '/proc/stat',
+    '/proc/meminfo',
+    '/proc/vmstat',
+    '/proc/net/dev',
+    '/proc/diskstats',
+    '/proc/loadavg',
+    '/proc/self/stat',
+    '/proc/uptime',
+  ]
   return files.flatMap((file) => {
     const text = fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : ''
     return (text.match(/(?<=\s)\d+(\.\d+)?(?=\s|$)/g) ?? []).slice(0, 200).map(Number)
@@ -56,7 +65,10 @@ async function kernelTrace(): Promise<Column[]> {
   const random = seededRandom(1)
   // The pace of a scrape, with the few milliseconds by which scrapes are late.
   const times = Float64Array.from(rows, (_, i) => START_MS + i * SCRAPE_MS + random.integer(0, 4))
-  return Array.from({ length: width }, (_, series) => ({ times, values: Float64Array.from(rows, (row) => row[series] ?? 0) }))
+  return Array.from({ length: width }, (_, series) => ({
+    times,
+    values: Float64Array.from(rows, (row) => row[series] ?? 0),
+  }))
 }
 
 /** One member polled twice a second: positions that grow with a wavering load, round trips, lag, rates. */
@@ -67,13 +79,29 @@ function clusterTrace(samples: number): Column[] {
   const load = Float64Array.from(times, (_, i) => 90 + 40 * Math.sin(i / 300) + random.next() * 12)
   const last = Float64Array.from(load, (rate) => (index += Math.round(rate)))
   const near = (spread: number): Float64Array => last.map((value) => value - random.integer(0, spread))
-  const milliseconds = (typical: number): Float64Array => last.map(() => Math.round((typical + random.next() ** 4 * typical * 3) * 1_000) / 1_000)
+  const milliseconds = (typical: number): Float64Array =>
+    last.map(() => Math.round((typical + random.next() ** 4 * typical * 3) * 1_000) / 1_000)
   const steady = (value: number): Float64Array => last.map(() => value)
-  return [steady(1), steady(7), last, near(3), near(6), near(8).map((value, i) => Math.max(0, (last[i] ?? 0) - value)), milliseconds(0.4), milliseconds(0.9), load.map((rate) => Math.round(rate * 2_000) / 1_000), steady(33_554_432)]
-    .map((values) => ({ times, values }))
+  return [
+    steady(1),
+    steady(7),
+    last,
+    near(3),
+    near(6),
+    near(8).map((value, i) => Math.max(0, (last[i] ?? 0) - value)),
+    milliseconds(0.4),
+    milliseconds(0.9),
+    load.map((rate) => Math.round(rate * 2_000) / 1_000),
+    steady(33_554_432),
+  ].map((values) => ({ times, values }))
 }
 
-function codec(columns: readonly Column[]): { samples: number; bytesPerSample: number; encodedPerSecond: number; decodedPerSecond: number } {
+function codec(columns: readonly Column[]): {
+  samples: number
+  bytesPerSample: number
+  encodedPerSecond: number
+  decodedPerSecond: number
+} {
   const encoded: { times: Uint8Array; values: Uint8Array[] }[] = []
   let samples = 0
   const encodeSeconds = seconds(() => {
@@ -92,14 +120,38 @@ function codec(columns: readonly Column[]): { samples: number; bytesPerSample: n
     }
   })
   if (decoded !== samples) throw new Error(`${samples} samples went in, ${decoded} came out`)
-  const bytes = encoded.reduce((sum, { times, values }) => sum + times.length + values.reduce((all, each) => all + each.length, 0), 0)
-  return { samples, bytesPerSample: rounded(bytes / samples), encodedPerSecond: rounded(samples / encodeSeconds), decodedPerSecond: rounded(samples / decodeSeconds) }
+  const bytes = encoded.reduce(
+    (sum, { times, values }) => sum + times.length + values.reduce((all, each) => all + each.length, 0),
+    0,
+  )
+  return {
+    samples,
+    bytesPerSample: rounded(bytes / samples),
+    encodedPerSecond: rounded(samples / encodeSeconds),
+    decodedPerSecond: rounded(samples / decodeSeconds),
+  }
 }
 
-const METRICS: readonly MetricName[] = ['up', 'epoch', 'last-index', 'committed-index', 'applied-index', 'lag-entries', 'rtt-ms', 'link-rtt-ms', 'link-messages-per-second', 'storage-bytes']
+const METRICS: readonly MetricName[] = [
+  'up',
+  'epoch',
+  'last-index',
+  'committed-index',
+  'applied-index',
+  'lag-entries',
+  'rtt-ms',
+  'link-rtt-ms',
+  'link-messages-per-second',
+  'storage-bytes',
+]
 
 function open(file: string, clock: { nowMs: number }): History {
-  const opened = openHistory({ file, now: () => clock.nowMs, log: { info: say, warn: say, error: say }, flushEveryMs: null })
+  const opened = openHistory({
+    file,
+    now: () => clock.nowMs,
+    log: { info: say, warn: say, error: say },
+    flushEveryMs: null,
+  })
   if (!opened.ok) throw new Error(opened.error.message)
   return opened.value
 }
@@ -113,7 +165,11 @@ function wholePath(folder: string, columns: readonly Column[]): Record<string, n
   const polls: Sample[][] = []
   for (let i = 0; i < perDay; i += 1) {
     const atMs = START_MS + i * 5_000
-    polls.push(['n1', 'n2'].flatMap((nodeId) => columns.map(({ values }, series) => ({ nodeId, metric: METRICS[series] ?? 'up', atMs, value: values[i] ?? 0 }))))
+    polls.push(
+      ['n1', 'n2'].flatMap((nodeId) =>
+        columns.map(({ values }, series) => ({ nodeId, metric: METRICS[series] ?? 'up', atMs, value: values[i] ?? 0 })),
+      ),
+    )
   }
   const samples = perDay * columns.length * 2
   const inSeconds = seconds(() => {
@@ -133,14 +189,27 @@ function wholePath(folder: string, columns: readonly Column[]): Record<string, n
     const cold = open(file, clock)
     let points = 0
     const taken = seconds(() => {
-      const result = cold.series({ clusterId: 'c1', metrics: METRICS, nodeIds: null, fromMs: START_MS, toMs: START_MS + DAY_MS, pointsMax })
+      const result = cold.series({
+        clusterId: 'c1',
+        metrics: METRICS,
+        nodeIds: null,
+        fromMs: START_MS,
+        toMs: START_MS + DAY_MS,
+        pointsMax,
+      })
       points = result.ok ? result.value.length : 0
     })
     cold.close()
     if (points !== columns.length * 2) throw new Error(`${points} series came back`)
     return rounded(taken * 1_000)
   }
-  return { samples, samplesPerSecondIn: rounded(samples / inSeconds), bytesPerSampleInFile: rounded(bytes / samples), query24hours20series600pointsMs: query(600), query24hours20series4000pointsMs: query(4_000) }
+  return {
+    samples,
+    samplesPerSecondIn: rounded(samples / inSeconds),
+    bytesPerSampleInFile: rounded(bytes / samples),
+    query24hours20series600pointsMs: query(600),
+    query24hours20series4000pointsMs: query(4_000),
+  }
 }
 
 async function main(): Promise<void> {
@@ -152,8 +221,19 @@ async function main(): Promise<void> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-bench-'))
   try {
     const moving = kernel.filter(({ values }) => values.some((value) => value !== values[0]))
-    const result = { kernelAll: codec(kernel), kernelMoving: { series: moving.length, ...codec(moving) }, clusterMetrics: codec(cluster), history: wholePath(folder, cluster) }
-    console.log(JSON.stringify({ ...result, budget: { samplesPerSecondIn: 500_000, bytesPerSample: 2, query24hours20seriesMs: 50 } }, null, 2))
+    const result = {
+      kernelAll: codec(kernel),
+      kernelMoving: { series: moving.length, ...codec(moving) },
+      clusterMetrics: codec(cluster),
+      history: wholePath(folder, cluster),
+    }
+    console.log(
+      JSON.stringify(
+        { ...result, budget: { samplesPerSecondIn: 500_000, bytesPerSample: 2, query24hours20seriesMs: 50 } },
+        null,
+        2,
+      ),
+    )
   } finally {
     fs.rmSync(folder, { recursive: true, force: true })
   }

@@ -1,6 +1,7 @@
 /**
- * npm run bench -- idle --only shards [--after 20] [--rounds 5] [--seconds 5]: the processor time of 5 idle nodes with 4 groups, and at the same time that of
- * 5 with one group. Each cluster has a console that observes it. Exit code 1 if the budget is missed. Linux only.
+ * npm run bench -- idle --only shards [--after 20] [--rounds 5] [--seconds 5]: the processor time of 5 idle nodes with
+ * 4 groups, and at the same time that of 5 with one group. Each cluster has a console that observes it. Exit code 1 if
+ * the budget is missed. Linux only.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -8,7 +9,14 @@ import { usedBy } from './commit/used'
 import { asJson, judged, type Figure } from './fleet/stage'
 import { median, OPTIONS, prepare, startCluster } from './shards/stage'
 
-const { values } = parseArgs({ options: { rounds: OPTIONS.rounds, folder: OPTIONS.folder, seconds: { type: 'string', default: '5' }, after: { type: 'string', default: '20' } } })
+const { values } = parseArgs({
+  options: {
+    rounds: OPTIONS.rounds,
+    folder: OPTIONS.folder,
+    seconds: { type: 'string', default: '5' },
+    after: { type: 'string', default: '20' },
+  },
+})
 const settings = prepare(values)
 
 async function cpuPercentOf(pids: Parameters<typeof usedBy>[0]): Promise<number> {
@@ -29,9 +37,19 @@ async function costOf(shards?: number): Promise<readonly [nodes: number, console
 }
 
 async function measure(): Promise<readonly Figure[]> {
-  const [[nodesPercent, consolePercent], [oneGroupNodesPercent, oneGroupConsolePercent]] = await Promise.all([costOf(4), costOf()])
+  const [[nodesPercent, consolePercent], [oneGroupNodesPercent, oneGroupConsolePercent]] = await Promise.all([
+    costOf(4),
+    costOf(),
+  ])
   const from = { nodesPercent, oneGroupNodesPercent, consolePercent, oneGroupConsolePercent }
-  return [{ what: '5 idle nodes with 4 groups: CPU, times that of one group', value: nodesPercent / oneGroupNodesPercent, atMost: 2, from }]
+  return [
+    {
+      what: '5 idle nodes with 4 groups: CPU, times that of one group',
+      value: nodesPercent / oneGroupNodesPercent,
+      atMost: 2,
+      from,
+    },
+  ]
 }
 
 console.log(asJson(await judged(measure)))

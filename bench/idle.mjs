@@ -1,5 +1,6 @@
-// npm run bench -- idle [--only app|shards] [--after 60] [--seconds 30]: what the app costs with one Raft cluster of 3 nodes and nothing to do, with its
-// window open and hidden; and idle-shards.ts, which also takes --rounds. Linux only: it reads /proc. Switches behind a further `--` go to Electron.
+// npm run bench -- idle [--only app|shards] [--after 60] [--seconds 30]: what the app costs with one Raft cluster of 3
+// nodes and nothing to do, with its window open and hidden; and idle-shards.ts, which also takes --rounds. Linux only:
+// it reads /proc. Switches behind a further `--` go to Electron.
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
@@ -11,7 +12,10 @@ import { isRoot } from '../scripts/setup/launch.mjs'
 import { inRoot } from '../scripts/setup/places.mjs'
 import { desktopEnvironment, prepareBuild, prepareDesktop } from '../scripts/setup/steps.mjs'
 
-const BUDGET = { open: { cpuPercent: 5, diskKilobytesPerSecond: 5 }, hidden: { cpuPercent: 2, diskKilobytesPerSecond: 5 } }
+const BUDGET = {
+  open: { cpuPercent: 5, diskKilobytesPerSecond: 5 },
+  hidden: { cpuPercent: 2, diskKilobytesPerSecond: 5 },
+}
 const TICKS_PER_SECOND = 100
 const HIDING_MS = 3_000
 const STOP_TIMEOUT_MS = 10_000
@@ -28,7 +32,9 @@ function readProcess(pid) {
 }
 
 function treeOf(pid) {
-  const all = readdirSync('/proc').filter((name) => /^\d+$/.test(name)).flatMap(readProcess)
+  const all = readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap(readProcess)
   const tree = all.filter((each) => each.pid === pid)
   for (const member of tree) tree.push(...all.filter((each) => each.parent === member.pid))
   return tree
@@ -38,16 +44,33 @@ async function costOf(pid, names, seconds) {
   const before = new Map(treeOf(pid).map((each) => [each.pid, each]))
   await sleep(seconds * 1000)
   const after = treeOf(pid)
-  const rate = (some, key, unit) => Math.round((100 * some.reduce((sum, each) => sum + each[key] - (before.get(each.pid)?.[key] ?? 0), 0)) / unit / seconds) / 100
-  const cost = (some) => ({ cpuPercent: rate(some, 'ticks', TICKS_PER_SECOND / 100), diskKilobytesPerSecond: rate(some, 'bytes', 1000) })
-  return { all: cost(after), byProcess: Object.fromEntries([...Map.groupBy(after, (each) => names[each.pid] ?? 'others')].map(([name, some]) => [name, cost(some)])) }
+  const rate = (some, key, unit) =>
+    Math.round(
+      (100 * some.reduce((sum, each) => sum + each[key] - (before.get(each.pid)?.[key] ?? 0), 0)) / unit / seconds,
+    ) / 100
+  const cost = (some) => ({
+    cpuPercent: rate(some, 'ticks', TICKS_PER_SECOND / 100),
+    diskKilobytesPerSecond: rate(some, 'bytes', 1000),
+  })
+  return {
+    all: cost(after),
+    byProcess: Object.fromEntries(
+      [...Map.groupBy(after, (each) => names[each.pid] ?? 'others')].map(([name, some]) => [name, cost(some)]),
+    ),
+  }
 }
 
 /** Evaluates in the main process. No debugger touches the page: a test driver would keep it visible. */
 async function inMain(address, expression) {
   const socket = new WebSocket(address)
   await once(socket, 'open')
-  socket.send(JSON.stringify({ id: 1, method: 'Runtime.evaluate', params: { expression, includeCommandLineAPI: true, awaitPromise: true, returnByValue: true } }))
+  socket.send(
+    JSON.stringify({
+      id: 1,
+      method: 'Runtime.evaluate',
+      params: { expression, includeCommandLineAPI: true, awaitPromise: true, returnByValue: true },
+    }),
+  )
   const { result, exceptionDetails } = JSON.parse((await once(socket, 'message'))[0].data).result
   socket.close()
   if (exceptionDetails) throw new Error(result.description)
@@ -61,16 +84,25 @@ async function measure(child, afterSeconds, seconds) {
   const address = /Debugger listening on (\S+)/.exec(said)?.[1]
   if (address === undefined || child.exitCode !== null) throw new Error(`The app does not run: ${said.slice(-500)}`)
   const expectInPage = async (condition) => {
-    if (!(await inMain(address, `${WINDOW}.webContents.executeJavaScript(${JSON.stringify(condition)})`))) throw new Error(`In the page this does not hold: ${condition}`)
+    if (!(await inMain(address, `${WINDOW}.webContents.executeJavaScript(${JSON.stringify(condition)})`)))
+      throw new Error(`In the page this does not hold: ${condition}`)
   }
   await expectInPage('!document.hidden && /an lose 1/.test(document.body.innerText)')
-  const names = await inMain(address, 'Object.fromEntries(require("electron").app.getAppMetrics().map(({ pid, type, name }) => [pid, name ?? { Browser: "main", Tab: "page" }[type] ?? type]))')
+  const names = await inMain(
+    address,
+    'Object.fromEntries(require("electron").app.getAppMetrics().map(({ pid, type, name }) => [pid, name ?? { Browser: "main", Tab: "page" }[type] ?? type]))',
+  )
   const open = await costOf(child.pid, names, seconds)
   await inMain(address, `${WINDOW}.hide()`)
   await sleep(HIDING_MS)
   await expectInPage('document.hidden')
   const hidden = await costOf(child.pid, names, seconds)
-  return { open: open.all, hidden: hidden.all, budget: BUDGET, byProcess: { open: open.byProcess, hidden: hidden.byProcess } }
+  return {
+    open: open.all,
+    hidden: hidden.all,
+    budget: BUDGET,
+    byProcess: { open: open.byProcess, hidden: hidden.byProcess },
+  }
 }
 
 async function measureApp({ after = '60', seconds = '30' }, switches) {
@@ -79,8 +111,19 @@ async function measureApp({ after = '60', seconds = '30' }, switches) {
   const screen = await startDisplay()
   // Not in the temporary folder: where that lies in memory, no write is counted.
   const data = mkdtempSync(inRoot('out', 'idle-'))
-  const args = [...(isRoot() ? ['--no-sandbox'] : []), '--inspect=0', '--lang=en-US', ...switches, inRoot(), '--data', data]
-  const child = spawn(electron.executable, args, { env: { ...process.env, ...desktopEnvironment(electron), DISPLAY: screen.display }, stdio: ['ignore', 'ignore', 'pipe'] })
+  const args = [
+    ...(isRoot() ? ['--no-sandbox'] : []),
+    '--inspect=0',
+    '--lang=en-US',
+    ...switches,
+    inRoot(),
+    '--data',
+    data,
+  ]
+  const child = spawn(electron.executable, args, {
+    env: { ...process.env, ...desktopEnvironment(electron), DISPLAY: screen.display },
+    stdio: ['ignore', 'ignore', 'pipe'],
+  })
   const exited = once(child, 'exit')
   try {
     return await measure(child, Number(after), Number(seconds))
@@ -95,7 +138,10 @@ async function measureApp({ after = '60', seconds = '30' }, switches) {
 
 function measureShards(options) {
   const args = Object.entries(options).map(([name, value]) => `--${name}=${value}`)
-  const { stdout, status } = spawnSync(process.execPath, [inRoot('scripts', 'bench.mjs'), 'idle-shards', ...args], { stdio: ['ignore', 'pipe', 'inherit'], encoding: 'utf8' })
+  const { stdout, status } = spawnSync(process.execPath, [inRoot('scripts', 'bench.mjs'), 'idle-shards', ...args], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    encoding: 'utf8',
+  })
   process.exitCode = status ?? 1
   return { shards: stdout === '' ? 'not measured' : JSON.parse(stdout) }
 }
@@ -104,11 +150,17 @@ function measureShards(options) {
 console.log = console.error
 await runStep(async () => {
   const text = { type: 'string' }
-  const { values: { only, ...options }, positionals } = parseArgs({ allowPositionals: true, options: { only: text, after: text, seconds: text, rounds: text } })
+  const {
+    values: { only, ...options },
+    positionals,
+  } = parseArgs({ allowPositionals: true, options: { only: text, after: text, seconds: text, rounds: text } })
   if (![undefined, 'app', 'shards'].includes(only)) {
     console.error('Parts: app, shards')
     process.exit(2)
   }
-  const results = { ...(only !== 'shards' && await measureApp(options, positionals)), ...(only !== 'app' && measureShards(options)) }
+  const results = {
+    ...(only !== 'shards' && (await measureApp(options, positionals))),
+    ...(only !== 'app' && measureShards(options)),
+  }
   process.stdout.write(`${JSON.stringify(results, null, 2)}\n`)
 })

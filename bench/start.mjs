@@ -1,5 +1,6 @@
-// npm run bench -- start [--runs N]: the installed package from its start to a window that shows the leader of 3 nodes, in turns with an empty
-// window of the same Electron; then the memory of all processes. Prints JSON. The first run creates the cluster; the others find it.
+// npm run bench -- start [--runs N]: the installed package from its start to a window that shows the leader of 3 nodes,
+// in turns with an empty window of the same Electron; then the memory of all processes. Prints JSON. The first run
+// creates the cluster; the others find it.
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { cpSync } from 'node:fs'
@@ -20,14 +21,36 @@ const SETTLE_MS = 10_000
 
 const rounded = (value) => Math.round(value * 100) / 100
 const median = (values) => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)]
-const kindOf = (command) => /--utility-sub-type=(\w+)/.exec(command)?.[1] ?? /--type=(\S+)/.exec(command)?.[1] ?? (command.startsWith('/bin/sh') ? 'reaper' : 'main')
+const kindOf = (command) =>
+  /--utility-sub-type=(\w+)/.exec(command)?.[1] ??
+  /--type=(\S+)/.exec(command)?.[1] ??
+  (command.startsWith('/bin/sh') ? 'reaper' : 'main')
 
-/** Proportional set size: what several processes share is counted once. `fileMegabytes` of it are mapped files, Electron's code above all. */
+/**
+ * Proportional set size: what several processes share is counted once. `fileMegabytes` of it are mapped files,
+ * Electron's code above all.
+ */
 function memoryOf(pid) {
-  const megabytes = (some, field) => rounded(some.reduce((sum, each) => sum + Number(new RegExp(`^${field}:\\s*(\\d+)`, 'm').exec(readOf(each.pid, 'smaps_rollup'))?.[1]) / 1024, 0))
-  const figures = (some) => ({ processes: some.length, pssMegabytes: megabytes(some, 'Pss'), fileMegabytes: megabytes(some, 'Pss_File') })
+  const megabytes = (some, field) =>
+    rounded(
+      some.reduce(
+        (sum, each) =>
+          sum + Number(new RegExp(`^${field}:\\s*(\\d+)`, 'm').exec(readOf(each.pid, 'smaps_rollup'))?.[1]) / 1024,
+        0,
+      ),
+    )
+  const figures = (some) => ({
+    processes: some.length,
+    pssMegabytes: megabytes(some, 'Pss'),
+    fileMegabytes: megabytes(some, 'Pss_File'),
+  })
   const family = familyOf(pid)
-  return { ...figures(family), byKind: Object.fromEntries([...Map.groupBy(family, ({ command }) => kindOf(command))].map(([kind, some]) => [kind, figures(some)])) }
+  return {
+    ...figures(family),
+    byKind: Object.fromEntries(
+      [...Map.groupBy(family, ({ command }) => kindOf(command))].map(([kind, some]) => [kind, figures(some)]),
+    ),
+  }
 }
 
 async function measureStart(start, isWeighed) {
@@ -40,7 +63,12 @@ async function measureStart(start, isWeighed) {
   child.kill()
   await ended
   clearTimeout(timer)
-  return { ...Object.fromEntries(Object.entries(JSON.parse(said.stdout)).map(([name, atMs]) => [name.replace('At', ''), atMs - startedAtMs])), memory }
+  return {
+    ...Object.fromEntries(
+      Object.entries(JSON.parse(said.stdout)).map(([name, atMs]) => [name.replace('At', ''), atMs - startedAtMs]),
+    ),
+    memory,
+  }
 }
 
 /** Returns the command of the empty window, in a place that the ordinary user may read. */
@@ -62,18 +90,43 @@ async function measure(runs, electron, trial, env) {
   for (let run = 0; run <= runs; run++) {
     const empty = await measureStart(() => trial.start([...switches, script], { env, file }), run === runs)
     const own = await measureStart(() => trial.start([...switches, '--report-start'], { env }), run === runs)
-    console.error(`run ${run}: empty window ${empty.firstPaintMs} ms, first paint ${own.firstPaintMs} ms, usable ${own.usableMs} ms`)
+    console.error(
+      `run ${run}: empty window ${empty.firstPaintMs} ms, first paint ${own.firstPaintMs} ms, usable ${own.usableMs} ms`,
+    )
     rounds.push({ ...own, emptyMs: empty.firstPaintMs, emptyMemory: empty.memory })
   }
   const all = (name) => rounds.slice(1).map((each) => each[name])
-  const [emptyMs, firstPaintMs, shellMs, usableMs] = ['emptyMs', 'firstPaintMs', 'shellMs', 'usableMs'].map((name) => median(all(name)))
+  const [emptyMs, firstPaintMs, shellMs, usableMs] = ['emptyMs', 'firstPaintMs', 'shellMs', 'usableMs'].map((name) =>
+    median(all(name)),
+  )
   const { memory: idle, emptyMemory } = rounds.at(-1)
-  const figures = { pssMegabytes: idle.pssMegabytes, firstPaintRatio: rounded(firstPaintMs / emptyMs), usableRatio: rounded(usableMs / emptyMs) }
+  const figures = {
+    pssMegabytes: idle.pssMegabytes,
+    firstPaintRatio: rounded(firstPaintMs / emptyMs),
+    usableRatio: rounded(usableMs / emptyMs),
+  }
   return {
-    electron: electron.version, cpus: os.cpus().length, installed: trial.whyNot === null, sandbox: trial.hasSandbox, firstRunMs: rounds[0].usableMs, firstPaintMs, shellMs,
-    usableMs: { median: usableMs, min: Math.min(...all('usableMs')), max: Math.max(...all('usableMs')), runs: all('usableMs') },
-    idle, emptyWindow: { firstPaintMs: emptyMs, ...emptyMemory },
-    budgets: Object.fromEntries(Object.entries(BUDGET).map(([name, budget]) => [name, { measured: figures[name], budget, met: figures[name] <= budget }])),
+    electron: electron.version,
+    cpus: os.cpus().length,
+    installed: trial.whyNot === null,
+    sandbox: trial.hasSandbox,
+    firstRunMs: rounds[0].usableMs,
+    firstPaintMs,
+    shellMs,
+    usableMs: {
+      median: usableMs,
+      min: Math.min(...all('usableMs')),
+      max: Math.max(...all('usableMs')),
+      runs: all('usableMs'),
+    },
+    idle,
+    emptyWindow: { firstPaintMs: emptyMs, ...emptyMemory },
+    budgets: Object.fromEntries(
+      Object.entries(BUDGET).map(([name, budget]) => [
+        name,
+        { measured: figures[name], budget, met: figures[name] <= budget },
+      ]),
+    ),
   }
 }
 
@@ -86,7 +139,9 @@ await runStep(async () => {
   const [electron, trial, screen] = [await prepareDesktop(), await openTrial(), await startDisplay()]
   if (trial.whyNot !== null) console.error(`Measuring the unpacked files: ${trial.whyNot}.`)
   try {
-    process.stdout.write(`${JSON.stringify(await measure(Math.max(1, Number(values.runs)), electron, trial, { DISPLAY: screen.display }), null, 2)}\n`)
+    process.stdout.write(
+      `${JSON.stringify(await measure(Math.max(1, Number(values.runs)), electron, trial, { DISPLAY: screen.display }), null, 2)}\n`,
+    )
   } finally {
     await trial.close()
     screen.stop()

@@ -14,7 +14,9 @@ const root = path.resolve(fileURLToPath(import.meta.url), '../..')
 const folder = path.join(root, 'bench')
 const out = path.join(root, 'out/bench')
 const [name, ...rest] = process.argv.slice(2)
-const names = existsSync(folder) ? readdirSync(folder).flatMap((file) => (/^[a-z-]+\.(ts|mjs)$/.test(file) ? [file.replace(/\.\w+$/, '')] : [])) : []
+const names = existsSync(folder)
+  ? readdirSync(folder).flatMap((file) => (/^[a-z-]+\.(ts|mjs)$/.test(file) ? [file.replace(/\.\w+$/, '')] : []))
+  : []
 
 if (name === undefined || !names.includes(name)) {
   console.error(`Which benchmark? npm run bench -- ${[...new Set(names)].sort().join(' | ')}`)
@@ -23,7 +25,9 @@ if (name === undefined || !names.includes(name)) {
 
 const run = (file) => {
   const child = spawn(process.execPath, [file, ...rest], { stdio: 'inherit', cwd: root })
-  child.once('exit', (code) => { process.exitCode = code ?? 1 })
+  child.once('exit', (code) => {
+    process.exitCode = code ?? 1
+  })
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => child.kill(signal))
 }
 
@@ -34,14 +38,26 @@ await runStep(async () => {
   if (existsSync(path.join(folder, `${name}.mjs`))) run(path.join(folder, `${name}.mjs`))
   else {
     const { build } = await import('vite')
-    const bundle = (entry, source, noExternal, codeSplitting = false) => build({
-      configFile: false, root, logLevel: 'error', publicDir: false,
-      ssr: { noExternal },
-      build: {
-        ssr: true, outDir: out, emptyOutDir: false, target: 'node20', minify: false, reportCompressedSize: false,
-        rolldownOptions: { input: { [entry]: source }, output: { format: 'es', entryFileNames: '[name].mjs', codeSplitting } },
-      },
-    })
+    const bundle = (entry, source, noExternal, codeSplitting = false) =>
+      build({
+        configFile: false,
+        root,
+        logLevel: 'error',
+        publicDir: false,
+        ssr: { noExternal },
+        build: {
+          ssr: true,
+          outDir: out,
+          emptyOutDir: false,
+          target: 'node20',
+          minify: false,
+          reportCompressedSize: false,
+          rolldownOptions: {
+            input: { [entry]: source },
+            output: { format: 'es', entryFileNames: '[name].mjs', codeSplitting },
+          },
+        },
+      })
     await bundle('agent', path.join(root, 'src/runtime/agent/main.ts'), true)
     await bundle('client-process', path.join(folder, 'commit/client-process.ts'), [])
     if (name === 'fleet') await bundle('console-process', path.join(folder, 'fleet/console-process.ts'), [])

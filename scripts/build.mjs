@@ -1,5 +1,5 @@
-// npm run build [-- --force --without-window]: builds the app into out/, and does nothing where no input changed since the
-// last build. --without-window leaves the window's page as it was, for work on the processes behind it.
+// npm run build [-- --force --without-window]: builds the app into out/, and does nothing where no input changed since
+// the last build. --without-window leaves the window's page as it was, for work on the processes behind it.
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
@@ -9,7 +9,14 @@ import { withLock } from './setup/lock.mjs'
 import { root } from './setup/places.mjs'
 import { say } from './setup/say.mjs'
 
-const INPUTS = ['src', 'electron.vite.config.ts', 'package.json', 'package-lock.json', 'tsconfig.base.json', 'tsconfig.web.json']
+const INPUTS = [
+  'src',
+  'electron.vite.config.ts',
+  'package.json',
+  'package-lock.json',
+  'tsconfig.base.json',
+  'tsconfig.web.json',
+]
 const out = path.join(root, 'out')
 const stampFile = path.join(out, 'stamp')
 
@@ -38,13 +45,17 @@ const readStamp = () => (existsSync(stampFile) ? readFileSync(stampFile, 'utf8')
 /** Builds beside the old output and swaps it in whole, so that a running app never sees half a build. */
 async function buildInto(next) {
   const { build } = await import('electron-vite')
-  // The bundler says "production" to this whole process; what runs after the build, tests above all, must not inherit that.
+  // The bundler says "production" to this whole process; what runs after the build, tests above all, must not inherit
+  // that.
   const environment = process.env.NODE_ENV
   try {
     // The bundler announces each chunk; only what goes wrong is of interest here.
     await build({ root, logLevel: 'warn', ignoreConfigWarning: true, build: { outDir: next } })
   } catch (error) {
-    throw new SetupFailure(`The build failed. ${error.message}`, 'mend the source that it names; the output of the last build is still in place.')
+    throw new SetupFailure(
+      `The build failed. ${error.message}`,
+      'mend the source that it names; the output of the last build is still in place.',
+    )
   } finally {
     if (environment === undefined) delete process.env.NODE_ENV
     else process.env.NODE_ENV = environment
@@ -87,6 +98,12 @@ if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.a
   await runStep(async () => {
     await ensureDependencies()
     await ensureNode(import.meta.url)
-    if ((await buildApp({ force: process.argv.includes('--force'), withoutWindow: process.argv.includes('--without-window') })) === 'unchanged') say.done('The build is up to date')
+    if (
+      (await buildApp({
+        force: process.argv.includes('--force'),
+        withoutWindow: process.argv.includes('--without-window'),
+      })) === 'unchanged'
+    )
+      say.done('The build is up to date')
   })
 }

@@ -32,7 +32,7 @@ async function runPlaywright(projects, electron, extra) {
   const { ordinaryUser } = await import('./setup/ordinary-user.mjs')
   const user = await ordinaryUser(electron)
   const drops = user !== null && user.prefix !== undefined
-  if (drops) say.done('Running as an ordinary user, so that Chromium\'s sandbox is tested too')
+  if (drops) say.done("Running as an ordinary user, so that Chromium's sandbox is tested too")
   else if (user !== null) say.note(`Running as root without Chromium's sandbox: ${user.reason}.`)
   const prefix = drops ? user.prefix : []
   const output = drops ? user.output : RESULTS
@@ -40,12 +40,22 @@ async function runPlaywright(projects, electron, extra) {
   mkdirSync(RESULTS, { recursive: true })
   const screen = process.platform === 'linux' ? await startDisplay(prefix) : null
   const env = {
-    ...process.env, ...(electron === null ? {} : desktopEnvironment(electron)), ...(drops ? user.environment : {}),
-    ...(screen === null ? {} : { DISPLAY: screen.display }), QUORATE_E2E_OUTPUT: output,
+    ...process.env,
+    ...(electron === null ? {} : desktopEnvironment(electron)),
+    ...(drops ? user.environment : {}),
+    ...(screen === null ? {} : { DISPLAY: screen.display }),
+    QUORATE_E2E_OUTPUT: output,
   }
   delete env.WAYLAND_DISPLAY
   const cli = inRoot('node_modules', '@playwright', 'test', 'cli.js')
-  const [command, ...args] = [...prefix, process.execPath, cli, 'test', ...projects.map((name) => `--project=${name}`), ...extra]
+  const [command, ...args] = [
+    ...prefix,
+    process.execPath,
+    cli,
+    'test',
+    ...projects.map((name) => `--project=${name}`),
+    ...extra,
+  ]
   try {
     return await runInForeground(command, args, { cwd: inRoot(), env })
   } finally {

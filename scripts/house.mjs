@@ -1,10 +1,14 @@
-// npm run house: figures that keep the house small. Each has a limit; a place that breaks it is printed, and the exit code is 1.
+// npm run house: figures that keep the house small. Each has a limit; a place that breaks it is printed, and the exit
+// code is 1.
 import { readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { inRoot } from './setup/places.mjs'
 
 const isProduct = (file) => /\.(ts|vue)$/.test(file) && !/\.(test|fixture)\.ts$/.test(file)
-const files = readdirSync(inRoot('src'), { recursive: true }).map((file) => `src/${file.split(path.sep).join('/')}`).filter(isProduct).sort()
+const files = readdirSync(inRoot('src'), { recursive: true })
+  .map((file) => `src/${file.split(path.sep).join('/')}`)
+  .filter(isProduct)
+  .sort()
 const texts = new Map(files.map((file) => [file, readFileSync(inRoot(file), 'utf8')]))
 
 const NAMES = "'(raft|paxos|pbft|sandbox|etcd)'"
@@ -14,12 +18,22 @@ const COMPARISON = new RegExp(`[!=]==? ?${NAMES}|${NAMES} ?[!=]==?|case ${NAMES}
 const isAtHome = (file, name) => file.startsWith('src/sim/') || file.split('/').includes(name)
 
 function matches(pattern, isCounted = () => true) {
-  return files.flatMap((file) => texts.get(file).split('\n').flatMap((line, at) =>
-    Array.from(line.matchAll(pattern)).filter((match) => isCounted(file, match)).map(() => `${file}:${at + 1}  ${line.trim()}`)))
+  return files.flatMap((file) =>
+    texts
+      .get(file)
+      .split('\n')
+      .flatMap((line, at) =>
+        Array.from(line.matchAll(pattern))
+          .filter((match) => isCounted(file, match))
+          .map(() => `${file}:${at + 1}  ${line.trim()}`),
+      ),
+  )
 }
 
 function importsOf(file) {
-  const given = Array.from(texts.get(file).matchAll(/(?:from|import)\s*\(?\s*'(\.[^'?]*)'/g), ([, specifier]) => path.posix.join(path.posix.dirname(file), specifier))
+  const given = Array.from(texts.get(file).matchAll(/(?:from|import)\s*\(?\s*'(\.[^'?]*)'/g), ([, specifier]) =>
+    path.posix.join(path.posix.dirname(file), specifier),
+  )
   return given.flatMap((target) => [target, `${target}.ts`, `${target}/index.ts`].find((each) => texts.has(each)) ?? [])
 }
 
@@ -43,9 +57,15 @@ function circles() {
 }
 
 const held = [
-  ['comparisons with the name of a protocol or engine', 0, matches(COMPARISON, (file, [, ...names]) => !isAtHome(file, names.find(Boolean)))],
+  [
+    'comparisons with the name of a protocol or engine',
+    0,
+    matches(COMPARISON, (file, [, ...names]) => !isAtHome(file, names.find(Boolean))),
+  ],
   ['switches for planted bugs', 0, matches(/isPlanted|__PLANTED__/g)],
   ['implementations of Channel', 4, matches(/implements Channel\b|\): Channel (?:=>|\{)/g)],
+  // The formatter wraps code, but not comments.
+  ['comments wider than 120 columns', 0, matches(/^(?=.{121})\s*(\/\/|\/?\*|<!--)/g)],
   ['circles of imports', 0, circles()],
 ]
 for (const [figure, most, places] of held) {

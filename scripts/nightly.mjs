@@ -1,4 +1,5 @@
-// npm run nightly [-- NAME ...]: what takes longer than npm test allows, all of it or the named parts. Exit code 1 if any part failed.
+// npm run nightly [-- NAME ...]: what takes longer than npm test allows, all of it or the named parts. Exit code 1 if
+// any part failed.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { ensureCurrentEngines } from './setup/engines.mjs'
@@ -11,12 +12,18 @@ import { say } from './setup/say.mjs'
 const vitest = (...files) => [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', ...files]
 
 const AGREEMENT_REPORT = inRoot('test-results', 'agreement.ndjson')
-const TABLES = readdirSync(inRoot('test', 'nightly', 'agreement')).flatMap((file) => /^(.+)\.test\.ts$/.exec(file)?.[1] ?? [])
+const TABLES = readdirSync(inRoot('test', 'nightly', 'agreement')).flatMap(
+  (file) => /^(.+)\.test\.ts$/.exec(file)?.[1] ?? [],
+)
 const CURRENT = { ENGINE_VERSIONS: process.env.ENGINE_VERSIONS ?? 'current' }
 
 function printAgreement() {
-  const rows = readFileSync(AGREEMENT_REPORT, 'utf8').split('\n').filter(Boolean).map((line) => JSON.parse(line))
-  const tally = (some) => `${some.length} situations tried, ${some.filter(({ agrees }) => !agrees).length} disagreed, ${some.filter(({ isUnknown }) => isUnknown).length} unknown for a stated reason`
+  const rows = readFileSync(AGREEMENT_REPORT, 'utf8')
+    .split('\n')
+    .filter(Boolean)
+    .map((line) => JSON.parse(line))
+  const tally = (some) =>
+    `${some.length} situations tried, ${some.filter(({ agrees }) => !agrees).length} disagreed, ${some.filter(({ isUnknown }) => isUnknown).length} unknown for a stated reason`
   for (const [engine, own] of Map.groupBy(rows, (row) => row.engine)) console.log(`${engine}: ${tally(own)}`)
   for (const { engine, name } of rows.filter(({ agrees }) => !agrees)) console.log(`DISAGREED: ${engine}: ${name}`)
   console.log(`In all: ${tally(rows)}`)
@@ -28,7 +35,12 @@ function agreementOn(tables) {
     mkdirSync(inRoot('test-results'), { recursive: true })
     writeFileSync(AGREEMENT_REPORT, '')
   }
-  return { argv: vitest('--project=nightly', ...tables.map((name) => `test/nightly/agreement/${name}.test.ts`)), env: { ...CURRENT, AGREEMENT_REPORT }, before, after: printAgreement }
+  return {
+    argv: vitest('--project=nightly', ...tables.map((name) => `test/nightly/agreement/${name}.test.ts`)),
+    env: { ...CURRENT, AGREEMENT_REPORT },
+    before,
+    after: printAgreement,
+  }
 }
 
 /** Engines that are named after `agreement` choose its tables. */
@@ -45,18 +57,30 @@ const PARTS = {
   engines: { argv: vitest('--project=nightly', 'test/nightly/engines'), env: {} },
   shards: { argv: vitest('--project=nightly', 'test/nightly/shards'), env: {} },
   crashes: { argv: vitest('test/integration/crash.test.ts'), env: { CRASHES: '500' } },
-  kills: { argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'), env: { KILLS: '100' } },
+  kills: {
+    argv: vitest('test/integration/history-crash.test.ts', 'test/integration/wal-release.test.ts'),
+    env: { KILLS: '100' },
+  },
   histories: { argv: vitest('test/integration/histories.test.ts'), env: { HISTORY_ROUNDS: '3' } },
-  probes: { argv: vitest('test/integration/probe-kinds.test.ts', 'test/integration/hosts/probe.test.ts'), env: { PROBE_SECONDS: '60' } },
+  probes: {
+    argv: vitest('test/integration/probe-kinds.test.ts', 'test/integration/hosts/probe.test.ts'),
+    env: { PROBE_SECONDS: '60' },
+  },
   'shard-probes': { argv: vitest('--project=nightly', 'shard-probes'), env: { PROBE_SECONDS: '60' } },
   strangers: { argv: vitest('test/integration/strangers'), env: { STRANGERS_SECONDS: '600' } },
   hosts: { argv: vitest('test/integration/hosts/histories.test.ts'), env: { HOSTS_ROUNDS: '20' } },
-  kinds: { argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'), env: { KINDS: 'all' } },
+  kinds: {
+    argv: vitest('test/integration/kinds.test.ts', 'test/integration/hosts/kinds.test.ts'),
+    env: { KINDS: 'all' },
+  },
   'known-hosts': { argv: vitest('src/main/ssh/known-hosts/remember.test.ts'), env: { KNOWN_HOSTS_KILLS: '200' } },
   rekey: { argv: vitest('src/main/ssh/transport/rekey.test.ts'), env: { REKEY_MEBIBYTES: '3200' } },
   keeper: { argv: vitest('src/main/console/hosts/remote/hostile.test.ts'), env: { KEEPER_FRAMES: '10000000' } },
   simulator: { argv: [inRoot('scripts', 'sim.mjs'), '--nightly'], env: {} },
-  theory: { argv: vitest('test/simulation/theory', 'test/integration/theory'), env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '100', THEORY_ROUNDS: process.env.THEORY_ROUNDS ?? '5' } },
+  theory: {
+    argv: vitest('test/simulation/theory', 'test/integration/theory'),
+    env: { THEORY_SEEDS: process.env.THEORY_SEEDS ?? '100', THEORY_ROUNDS: process.env.THEORY_ROUNDS ?? '5' },
+  },
   explore: { argv: vitest('test/simulation/explore.test.ts'), env: { EXPLORE: 'whole' } },
   pictures: { argv: [inRoot('scripts', 'e2e.mjs'), '--grep=@pictures'], env: {} },
   planted: { argv: [inRoot('scripts', 'sim.mjs'), '--planted'], env: {} },
@@ -66,7 +90,9 @@ await runStep(async () => {
   const asked = words.filter((word) => !chosen.includes(word))
   const unknown = asked.find((name) => !(name in PARTS))
   if (unknown !== undefined) {
-    console.error(`There is no part "${unknown}". Parts: ${Object.keys(PARTS).join(', ')}. After agreement: ${TABLES.join(', ')}.`)
+    console.error(
+      `There is no part "${unknown}". Parts: ${Object.keys(PARTS).join(', ')}. After agreement: ${TABLES.join(', ')}.`,
+    )
     process.exitCode = 2
     return
   }

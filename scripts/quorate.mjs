@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// npx quorate …: the command line, run from the checkout. Builds what changed first; what set-up says goes to standard error.
+// npx quorate …: the command line, run from the checkout. Builds what changed first; what set-up says goes to standard
+// error.
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
@@ -17,8 +18,10 @@ await runStep(async () => {
   const { prepareBuild } = await import('./setup/steps.mjs')
   await prepareBuild()
   const args = process.argv.slice(2)
-  // A command that runs under a lock may take its time to end, and the lock must not go before it. A probe undoes its faults first, and a
-  // scenario removes its scratch folder.
+  // A command that runs under a lock may take its time to end, and the lock must not go before it. A probe undoes its
+  // faults first, and a scenario removes its scratch folder.
   const isPatient = ['data', 'probe', 'theory'].includes(args[0])
-  process.exit(await runInForeground(process.execPath, [inRoot('out', 'main', 'cli.js'), ...args], { isCommand: true, isPatient }))
+  process.exit(
+    await runInForeground(process.execPath, [inRoot('out', 'main', 'cli.js'), ...args], { isCommand: true, isPatient }),
+  )
 }, FAILED)

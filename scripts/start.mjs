@@ -24,12 +24,17 @@ Exit codes: 0 ended as asked, 1 set-up or start failed, 2 wrong options; others 
 
 function readOptions() {
   const options = {
-    desktop: { type: 'boolean' }, serve: { type: 'boolean' }, port: { type: 'string' }, data: { type: 'string' },
-    'no-sandbox-cluster': { type: 'boolean' }, help: { type: 'boolean', short: 'h' },
+    desktop: { type: 'boolean' },
+    serve: { type: 'boolean' },
+    port: { type: 'string' },
+    data: { type: 'string' },
+    'no-sandbox-cluster': { type: 'boolean' },
+    help: { type: 'boolean', short: 'h' },
   }
   try {
     const { values } = parseArgs({ options })
-    if (values.port !== undefined && !(/^\d{1,5}$/.test(values.port) && Number(values.port) <= 65_535)) throw new Error(`--port ${values.port} is no port; give a number from 0 to 65535.`)
+    if (values.port !== undefined && !(/^\d{1,5}$/.test(values.port) && Number(values.port) <= 65_535))
+      throw new Error(`--port ${values.port} is no port; give a number from 0 to 65535.`)
     if (values.desktop && values.serve) throw new Error('--desktop and --serve exclude each other; give one of them.')
     return values
   } catch (error) {
@@ -52,17 +57,25 @@ async function startDesktop(values) {
   const electron = await prepareDesktop()
   await requireSandbox(electron.dist)
   await prepareBuild()
-  if (isRoot()) say.note('Running as root: Chromium refuses its sandbox there, so the window runs without it. Prefer an ordinary user.')
+  if (isRoot())
+    say.note(
+      'Running as root: Chromium refuses its sandbox there, so the window runs without it. Prefer an ordinary user.',
+    )
   const args = [...(isRoot() ? ['--no-sandbox'] : []), inRoot(), ...passedOn(values)]
   say.step(`Opening Quorate (Electron ${electron.version})`)
-  return runInForeground(electron.executable, args, { cwd: inRoot(), env: { ...process.env, ...desktopEnvironment(electron) } })
+  return runInForeground(electron.executable, args, {
+    cwd: inRoot(),
+    env: { ...process.env, ...desktopEnvironment(electron) },
+  })
 }
 
 async function startServe(values) {
   const { prepareBuild } = await import('./setup/steps.mjs')
   await prepareBuild()
   const port = values.port === undefined ? [] : ['--port', values.port]
-  return runInForeground(process.execPath, [inRoot('out', 'main', 'serve.js'), ...port, ...passedOn(values)], { cwd: inRoot() })
+  return runInForeground(process.execPath, [inRoot('out', 'main', 'serve.js'), ...port, ...passedOn(values)], {
+    cwd: inRoot(),
+  })
 }
 
 const values = readOptions()
@@ -74,6 +87,7 @@ await runStep(async () => {
   await ensureDependencies()
   await ensureNode(import.meta.url)
   const serve = values.serve || (!values.desktop && !hasDisplay())
-  if (serve && !values.serve) say.note('No display found: serving on loopback instead (npm start -- --desktop insists on the window).')
+  if (serve && !values.serve)
+    say.note('No display found: serving on loopback instead (npm start -- --desktop insists on the window).')
   process.exit(await (serve ? startServe(values) : startDesktop(values)))
 })

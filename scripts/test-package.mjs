@@ -1,4 +1,5 @@
-// npm run test:package: builds the .deb, installs it, uses it as an ordinary user, and removes it. Also a part of npm test.
+// npm run test:package: builds the .deb, installs it, uses it as an ordinary user, and removes it. Also a part of npm
+// test.
 import { ensureDependencies } from './setup/dependencies.mjs'
 import { runStep } from './setup/failure.mjs'
 import { runInForeground } from './setup/launch.mjs'
@@ -11,5 +12,11 @@ await runStep(async () => {
   const { canTestPackage, prepareBuild, prepareDesktop, prepareTests } = await import('./setup/steps.mjs')
   if (!canTestPackage(await prepareTests(), await prepareDesktop())) return
   await prepareBuild()
-  process.exit(await runInForeground(process.execPath, [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', '--project=package', '--reporter=verbose'], { cwd: inRoot(), isCommand: true }))
+  process.exit(
+    await runInForeground(
+      process.execPath,
+      [inRoot('node_modules', 'vitest', 'vitest.mjs'), 'run', '--project=package', '--reporter=verbose'],
+      { cwd: inRoot(), isCommand: true },
+    ),
+  )
 })

@@ -1,19 +1,30 @@
 #!/usr/bin/env node
 /**
- * Real OpenSSH servers on loopback, for tests and benchmarks of connections. Nothing of the system's own SSH set-up is read or
- * changed: keys, certificates, known_hosts and configuration lie in one folder, which `down` removes.
+ * Real OpenSSH servers on loopback, for tests and benchmarks of connections. Nothing of the system's own SSH set-up is
+ * read or changed: keys, certificates, known_hosts and configuration lie in one folder, which `down` removes.
  *
  *   node sshd.mjs up --dir DIR [--hosts 3] [--jumps 2] [--plain] [--passwords]
  *   ssh -F DIR/ssh_config host1 uptime          # through every jump host, keys checked
  *   node sshd.mjs stop|start|freeze|thaw|new-key NAME --dir DIR
  *   node sshd.mjs down --dir DIR
  *
- * DIR/bench.json tells programs what there is; two benches at a time need two --port, or two --block (127.BLOCK.x.x). As root each server runs in namespaces of its own, so that it looks like a machine:
- * its own home, /tmp, host name and process list, and `stop` ends everything that was started on it. Otherwise, and with --plain,
- * the servers are ordinary processes of yours that share the system, and only HOME differs. Needs Linux, ssh, sshd and ssh-keygen.
+ * DIR/bench.json tells programs what there is; two benches at a time need two --port, or two --block (127.BLOCK.x.x).
+ * As root each server runs in namespaces of its own, so that it looks like a machine: its own home, /tmp, host name and
+ * process list, and `stop` ends everything that was started on it. Otherwise, and with --plain, the servers are
+ * ordinary processes of yours that share the system, and only HOME differs. Needs Linux, ssh, sshd and ssh-keygen.
  */
 import { execFileSync, spawn } from 'node:child_process'
-import { appendFileSync, copyFileSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import net from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
@@ -26,7 +37,8 @@ const STARTS_AT_ONCE = 16
 /** For --passwords: a user who exists inside the servers only. The hash is made with `openssl passwd -6`. */
 const PASSWORD_USER = { name: 'ops', password: 'correct horse' }
 
-const run = (command, args, options = {}) => execFileSync(command, args, { stdio: ['ignore', 'pipe', 'pipe'], encoding: 'utf8', ...options })
+const run = (command, args, options = {}) =>
+  execFileSync(command, args, { stdio: ['ignore', 'pipe', 'pipe'], encoding: 'utf8', ...options })
 const keygen = (...args) => run('ssh-keygen', ['-q', ...args])
 const isRoot = process.getuid() === 0
 
@@ -46,7 +58,18 @@ function makeHostKey(bench, host) {
   const key = path.join(host.folder, 'host_key')
   for (const end of ['', '.pub', '-cert.pub']) rmSync(key + end, { force: true })
   keygen('-t', 'ed25519', '-N', '', '-C', host.name, '-f', key)
-  keygen('-s', path.join(bench.dir, 'host_ca'), '-I', host.name, '-h', '-n', `${host.name},${host.address}`, '-V', '-5m:+30d', `${key}.pub`)
+  keygen(
+    '-s',
+    path.join(bench.dir, 'host_ca'),
+    '-I',
+    host.name,
+    '-h',
+    '-n',
+    `${host.name},${host.address}`,
+    '-V',
+    '-5m:+30d',
+    `${key}.pub`,
+  )
   return readFileSync(`${key}.pub`, 'utf8').split(' ').slice(0, 2).join(' ')
 }
 
@@ -63,7 +86,10 @@ function writeServerConfig(bench, host) {
     `UsePAM ${bench.passwords ? 'yes' : 'no'}`,
     `PasswordAuthentication ${bench.passwords ? 'yes' : 'no'}`,
     `KbdInteractiveAuthentication ${bench.passwords ? 'yes' : 'no'}`,
-    'PidFile none', 'LogLevel VERBOSE', 'PrintMotd no', 'UseDNS no',
+    'PidFile none',
+    'LogLevel VERBOSE',
+    'PrintMotd no',
+    'UseDNS no',
     `Subsystem sftp internal-sftp${bench.isolated ? '' : ` -d ${home}`}`,
     ...(bench.isolated ? [] : [`SetEnv HOME=${home}`]),
   ]
@@ -75,22 +101,39 @@ function isolation(bench, host) {
   const { folder, name } = host
   const steps = [
     `hostname ${name}`,
-    'mount -t tmpfs none /run', 'mkdir -m 755 /run/sshd',
+    'mount -t tmpfs none /run',
+    'mkdir -m 755 /run/sshd',
     `mount --bind ${folder}/home ${os.homedir()}`,
   ]
-  if (bench.passwords) for (const file of ['passwd', 'shadow', 'pam.d/sshd']) steps.push(`mount --bind ${bench.dir}/etc/${path.basename(file)} /etc/${file}`)
+  if (bench.passwords)
+    for (const file of ['passwd', 'shadow', 'pam.d/sshd'])
+      steps.push(`mount --bind ${bench.dir}/etc/${path.basename(file)} /etc/${file}`)
   // Members of one machine find each other by files in /tmp. The bench's own folder may lie there too, and stays.
-  steps.push('mkdir /run/bench', `mount --rbind ${bench.dir} /run/bench`, 'mount -t tmpfs none /tmp', `mkdir -p ${bench.dir}`, `mount --rbind /run/bench ${bench.dir}`)
+  steps.push(
+    'mkdir /run/bench',
+    `mount --rbind ${bench.dir} /run/bench`,
+    'mount -t tmpfs none /tmp',
+    `mkdir -p ${bench.dir}`,
+    `mount --rbind /run/bench ${bench.dir}`,
+  )
   return [...steps, `exec ${SSHD} -D -e -f ${folder}/sshd_config`].join(' && ')
 }
 
 /** As root the server insists on its empty folder; it is the one thing outside that is made, and it lies in memory. */
 function startServer(bench, host) {
   const log = openSync(path.join(host.folder, 'log'), 'a')
-  const options = { detached: true, stdio: ['ignore', log, log], env: { PATH: process.env.PATH, HOME: os.homedir(), LANG: 'C.UTF-8' } }
+  const options = {
+    detached: true,
+    stdio: ['ignore', log, log],
+    env: { PATH: process.env.PATH, HOME: os.homedir(), LANG: 'C.UTF-8' },
+  }
   if (!bench.isolated && isRoot) mkdirSync('/run/sshd', { recursive: true, mode: 0o755 })
   const child = bench.isolated
-    ? spawn('unshare', ['--mount', '--uts', '--pid', '--fork', '--kill-child', '--mount-proc', 'sh', '-c', isolation(bench, host)], options)
+    ? spawn(
+        'unshare',
+        ['--mount', '--uts', '--pid', '--fork', '--kill-child', '--mount-proc', 'sh', '-c', isolation(bench, host)],
+        options,
+      )
     : spawn(SSHD, ['-D', '-e', '-f', path.join(host.folder, 'sshd_config')], options)
   child.unref()
   host.pid = child.pid
@@ -103,9 +146,16 @@ async function untilGreeted(host) {
   while (Date.now() < deadline) {
     const greeting = await new Promise((resolve) => {
       const socket = net.connect(host.port, host.address)
-      socket.once('data', (data) => { socket.destroy(); resolve(data.toString('latin1')) })
-      socket.once('error', () => { resolve('') })
-      socket.once('close', () => { resolve('') })
+      socket.once('data', (data) => {
+        socket.destroy()
+        resolve(data.toString('latin1'))
+      })
+      socket.once('error', () => {
+        resolve('')
+      })
+      socket.once('close', () => {
+        resolve('')
+      })
     })
     if (greeting.startsWith('SSH-')) return
     await new Promise((resolve) => setTimeout(resolve, 50))
@@ -120,7 +170,9 @@ function family(pid) {
     try {
       const parent = Number(readFileSync(`/proc/${entry}/stat`, 'latin1').split(') ').at(-1).split(' ')[1])
       children.set(parent, [...(children.get(parent) ?? []), Number(entry)])
-    } catch { /* it has just ended */ }
+    } catch {
+      /* it has just ended */
+    }
   }
   const all = [pid]
   for (const each of all) all.push(...(children.get(each) ?? []))
@@ -131,19 +183,36 @@ function signal(host, name) {
   if (host.pid === null || !existsSync(`/proc/${host.pid}`)) return
   // A process id may have been given to another program since.
   if (!/unshare|sshd/.test(readFileSync(`/proc/${host.pid}/cmdline`, 'latin1'))) return
-  for (const pid of family(host.pid)) try { process.kill(pid, name) } catch { /* it has just ended */ }
+  for (const pid of family(host.pid))
+    try {
+      process.kill(pid, name)
+    } catch {
+      /* it has just ended */
+    }
 }
 
 function writeClientFiles(bench) {
   const { dir, hosts } = bench
   const via = (index) => (hosts[index].isJump ? hosts[index - 1] : hosts.findLast((each) => each.isJump))
-  const blocks = hosts.map((host, index) => [
-    `Host ${host.name}`, `  HostName ${host.address}`, `  Port ${host.port}`, `  HostKeyAlias ${host.name}`,
-    ...(via(index) === undefined ? [] : [`  ProxyJump ${via(index).name}`]),
-  ].join('\n'))
+  const blocks = hosts.map((host, index) =>
+    [
+      `Host ${host.name}`,
+      `  HostName ${host.address}`,
+      `  Port ${host.port}`,
+      `  HostKeyAlias ${host.name}`,
+      ...(via(index) === undefined ? [] : [`  ProxyJump ${via(index).name}`]),
+    ].join('\n'),
+  )
   const all = [
-    'Host *', `  User ${os.userInfo().username}`, `  IdentityFile ${dir}/id_ed25519`, '  IdentitiesOnly yes', '  IdentityAgent none',
-    `  UserKnownHostsFile ${dir}/known_hosts`, '  GlobalKnownHostsFile /dev/null', '  StrictHostKeyChecking yes', '  UpdateHostKeys no',
+    'Host *',
+    `  User ${os.userInfo().username}`,
+    `  IdentityFile ${dir}/id_ed25519`,
+    '  IdentitiesOnly yes',
+    '  IdentityAgent none',
+    `  UserKnownHostsFile ${dir}/known_hosts`,
+    '  GlobalKnownHostsFile /dev/null',
+    '  StrictHostKeyChecking yes',
+    '  UpdateHostKeys no',
   ].join('\n')
   writeFileSync(path.join(dir, 'ssh_config'), `${blocks.join('\n')}\n${all}\n`)
   const places = ({ name, address, port }) => `${name},[${address}]:${port}`
@@ -159,8 +228,15 @@ function writePasswordFiles(dir) {
   copyFileSync('/etc/passwd', path.join(etc, 'passwd'))
   appendFileSync(path.join(etc, 'passwd'), `${name}:x:4022:65534::${os.homedir()}:/bin/sh\n`)
   const hash = run('openssl', ['passwd', '-6', password]).trim()
-  writeFileSync(path.join(etc, 'shadow'), `${readFileSync('/etc/shadow', 'utf8')}${name}:${hash}:19000:0:99999:7:::\n`, { mode: 0o600 })
-  writeFileSync(path.join(etc, 'sshd'), 'auth required pam_unix.so\naccount required pam_unix.so\nsession required pam_permit.so\n')
+  writeFileSync(
+    path.join(etc, 'shadow'),
+    `${readFileSync('/etc/shadow', 'utf8')}${name}:${hash}:19000:0:99999:7:::\n`,
+    { mode: 0o600 },
+  )
+  writeFileSync(
+    path.join(etc, 'sshd'),
+    'auth required pam_unix.so\naccount required pam_unix.so\nsession required pam_permit.so\n',
+  )
 }
 
 async function up({ dir, hosts, jumps, block, port, plain, passwords }) {
@@ -169,20 +245,42 @@ async function up({ dir, hosts, jumps, block, port, plain, passwords }) {
   const isolated = !plain && canIsolate()
   if (passwords && !isolated) throw new Error('--passwords needs namespaces: run as root, without --plain')
   mkdirSync(dir, { recursive: true, mode: 0o755 })
-  for (const name of ['host_ca', 'user_ca', 'id_ed25519', 'id_certified']) keygen('-t', 'ed25519', '-N', '', '-C', name, '-f', path.join(dir, name))
+  for (const name of ['host_ca', 'user_ca', 'id_ed25519', 'id_certified'])
+    keygen('-t', 'ed25519', '-N', '', '-C', name, '-f', path.join(dir, name))
   // One key is listed; the other is trusted for its certificate alone.
   copyFileSync(path.join(dir, 'id_ed25519.pub'), path.join(dir, 'authorized_keys'))
-  keygen('-s', path.join(dir, 'user_ca'), '-I', 'bench', '-n', os.userInfo().username, '-V', '-5m:+30d', path.join(dir, 'id_certified.pub'))
+  keygen(
+    '-s',
+    path.join(dir, 'user_ca'),
+    '-I',
+    'bench',
+    '-n',
+    os.userInfo().username,
+    '-V',
+    '-5m:+30d',
+    path.join(dir, 'id_certified.pub'),
+  )
   if (passwords) writePasswordFiles(dir)
 
   const machine = (name, isJump, number) => ({
     // Every address of 127/8 is this machine, so each server has its own without any set-up.
-    name, isJump, address: `127.${block}.${isJump ? 1 : 2 + Math.floor((number - 1) / 250)}.${1 + ((number - 1) % 250)}`, port,
-    folder: path.join(dir, name), hostKey: '', pid: null,
+    name,
+    isJump,
+    address: `127.${block}.${isJump ? 1 : 2 + Math.floor((number - 1) / 250)}.${1 + ((number - 1) % 250)}`,
+    port,
+    folder: path.join(dir, name),
+    hostKey: '',
+    pid: null,
   })
   const bench = {
-    dir, isolated, passwords, user: os.userInfo().username,
-    hosts: [...Array.from({ length: jumps }, (_, i) => machine(`jump${i + 1}`, true, i + 1)), ...Array.from({ length: hosts }, (_, i) => machine(`host${i + 1}`, false, i + 1))],
+    dir,
+    isolated,
+    passwords,
+    user: os.userInfo().username,
+    hosts: [
+      ...Array.from({ length: jumps }, (_, i) => machine(`jump${i + 1}`, true, i + 1)),
+      ...Array.from({ length: hosts }, (_, i) => machine(`host${i + 1}`, false, i + 1)),
+    ],
   }
   for (const host of bench.hosts) {
     mkdirSync(path.join(host.folder, 'home'), { recursive: true })
@@ -190,13 +288,16 @@ async function up({ dir, hosts, jumps, block, port, plain, passwords }) {
     writeServerConfig(bench, host)
   }
   try {
-    for (let at = 0; at < bench.hosts.length; at += STARTS_AT_ONCE) await Promise.all(bench.hosts.slice(at, at + STARTS_AT_ONCE).map((host) => startServer(bench, host)))
+    for (let at = 0; at < bench.hosts.length; at += STARTS_AT_ONCE)
+      await Promise.all(bench.hosts.slice(at, at + STARTS_AT_ONCE).map((host) => startServer(bench, host)))
   } catch (error) {
     for (const host of bench.hosts) signal(host, 'SIGKILL')
     throw error
   }
   writeClientFiles(bench)
-  console.log(`${bench.hosts.length} servers are up${isolated ? ', each in namespaces of its own' : ''}. Try: ssh -F ${dir}/ssh_config host1 hostname`)
+  console.log(
+    `${bench.hosts.length} servers are up${isolated ? ', each in namespaces of its own' : ''}. Try: ssh -F ${dir}/ssh_config host1 hostname`,
+  )
 }
 
 function down(bench) {
@@ -207,7 +308,8 @@ function down(bench) {
 /** One server as an operator meets it: gone, hanging, back, or with another key than yesterday. */
 async function change(bench, action, name) {
   const host = bench.hosts.find((each) => each.name === name)
-  if (host === undefined) throw new Error(`There is no ${name}. There are: ${bench.hosts.map((each) => each.name).join(', ')}`)
+  if (host === undefined)
+    throw new Error(`There is no ${name}. There are: ${bench.hosts.map((each) => each.name).join(', ')}`)
   if (action === 'freeze' || action === 'thaw') return signal(host, action === 'freeze' ? 'SIGSTOP' : 'SIGCONT')
   signal(host, 'SIGKILL')
   host.pid = null
@@ -217,21 +319,32 @@ async function change(bench, action, name) {
   writeFileSync(path.join(bench.dir, 'bench.json'), `${JSON.stringify(bench, null, 2)}\n`)
 }
 
-const { values, positionals: [action, name] } = parseArgs({
+const {
+  values,
+  positionals: [action, name],
+} = parseArgs({
   allowPositionals: true,
   options: {
-    dir: { type: 'string' }, hosts: { type: 'string', default: '3' }, jumps: { type: 'string', default: '2' }, port: { type: 'string', default: '22022' },
-    block: { type: 'string', default: '66' }, plain: { type: 'boolean', default: false }, passwords: { type: 'boolean', default: false },
+    dir: { type: 'string' },
+    hosts: { type: 'string', default: '3' },
+    jumps: { type: 'string', default: '2' },
+    port: { type: 'string', default: '22022' },
+    block: { type: 'string', default: '66' },
+    plain: { type: 'boolean', default: false },
+    passwords: { type: 'boolean', default: false },
   },
 })
 const ACTIONS = ['up', 'down', 'stop', 'start', 'freeze', 'thaw', 'new-key']
 if (values.dir === undefined || !ACTIONS.includes(action)) {
-  console.error(`Usage: sshd.mjs ${ACTIONS.join('|')} [NAME] --dir DIR [--hosts N] [--jumps N] [--block N] [--port N] [--plain] [--passwords]`)
+  console.error(
+    `Usage: sshd.mjs ${ACTIONS.join('|')} [NAME] --dir DIR [--hosts N] [--jumps N] [--block N] [--port N] [--plain] [--passwords]`,
+  )
   process.exit(2)
 }
 try {
   const dir = path.resolve(values.dir)
-  if (action === 'up') await up({ ...values, dir, hosts: Number(values.hosts), jumps: Number(values.jumps), port: Number(values.port) })
+  if (action === 'up')
+    await up({ ...values, dir, hosts: Number(values.hosts), jumps: Number(values.jumps), port: Number(values.port) })
   else {
     const bench = JSON.parse(readFileSync(path.join(dir, 'bench.json'), 'utf8'))
     if (action === 'down') down(bench)

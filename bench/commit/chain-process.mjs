@@ -1,6 +1,7 @@
 /**
- * One link of the chain that a commit is made of, with no protocol in it: `ROLE BYTES FILE PORT...` or `client BYTES PORT WRITES`.
- * The roles are the routes of chain.ts. A server tells its port; the client tells how long each write took, in milliseconds.
+ * One link of the chain that a commit is made of, with no protocol in it: `ROLE BYTES FILE PORT...` or `client BYTES
+ * PORT WRITES`. The roles are the routes of chain.ts. A server tells its port; the client tells how long each write
+ * took, in milliseconds.
  */
 import fs from 'node:fs'
 import net from 'node:net'
@@ -32,17 +33,25 @@ function serve(onWrite) {
     socket.on('data', (data) => {
       const writes = Math.floor((bytes + data.length) / WRITE_BYTES)
       bytes = (bytes + data.length) % WRITE_BYTES
-      onWrite(data, () => { socket.write(writes === 1 ? ANSWER : Buffer.alloc(writes)) })
+      onWrite(data, () => {
+        socket.write(writes === 1 ? ANSWER : Buffer.alloc(writes))
+      })
     })
   })
-  server.listen(0, '127.0.0.1', () => { process.send({ port: server.address().port }) })
+  server.listen(0, '127.0.0.1', () => {
+    process.send({ port: server.address().port })
+  })
 }
 
 /** Flushes a write and then passes it on. The last link answers. */
 function line(file, port) {
   const flush = openDisk(file)
   let answer = null
-  const next = port && connect(port).on('data', () => { answer() })
+  const next =
+    port &&
+    connect(port).on('data', () => {
+      answer()
+    })
   serve((data, done) => {
     flush(data)
     answer = done
@@ -51,39 +60,44 @@ function line(file, port) {
   })
 }
 
-/** Passes a write on while it flushes it. `isEnough` gets, for each follower, how many answers it owes and whether it has answered since the write. */
-const star = (isEnough) => (file, ...ports) => {
-  const flush = openDisk(file)
-  const followers = ports.map((port) => ({ socket: connect(port), owes: 0, hasAnswered: false }))
-  let isFlushed = false
-  let answer = null
-  const finish = () => {
-    if (answer === null || !isFlushed || !isEnough(followers)) return
-    answer()
-    answer = null
-  }
-  for (const follower of followers) {
-    follower.socket.on('data', ({ length }) => {
-      follower.owes -= length
-      follower.hasAnswered = true
-      finish()
-    })
-  }
-  serve((data, done) => {
-    isFlushed = false
-    answer = done
-    for (const follower of followers) {
-      follower.owes += 1
-      follower.hasAnswered = false
-      follower.socket.write(data)
+/**
+ * Passes a write on while it flushes it. `isEnough` gets, for each follower, how many answers it owes and whether it
+ * has answered since the write.
+ */
+const star =
+  (isEnough) =>
+  (file, ...ports) => {
+    const flush = openDisk(file)
+    const followers = ports.map((port) => ({ socket: connect(port), owes: 0, hasAnswered: false }))
+    let isFlushed = false
+    let answer = null
+    const finish = () => {
+      if (answer === null || !isFlushed || !isEnough(followers)) return
+      answer()
+      answer = null
     }
-    setImmediate(() => {
-      flush(data)
-      isFlushed = true
-      finish()
+    for (const follower of followers) {
+      follower.socket.on('data', ({ length }) => {
+        follower.owes -= length
+        follower.hasAnswered = true
+        finish()
+      })
+    }
+    serve((data, done) => {
+      isFlushed = false
+      answer = done
+      for (const follower of followers) {
+        follower.owes += 1
+        follower.hasAnswered = false
+        follower.socket.write(data)
+      }
+      setImmediate(() => {
+        flush(data)
+        isFlushed = true
+        finish()
+      })
     })
-  })
-}
+  }
 
 function ask(port, writes) {
   const socket = connect(port)
@@ -98,7 +112,10 @@ function ask(port, writes) {
   socket.on('data', () => {
     tookMs.push(performance.now() - begunMs)
     if (tookMs.length < Number(writes)) next()
-    else process.send({ tookMs }, () => { process.exit() })
+    else
+      process.send({ tookMs }, () => {
+        process.exit()
+      })
   })
 }
 

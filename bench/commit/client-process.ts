@@ -17,13 +17,24 @@ async function quorateWriter(task: ClientTask, value: Uint8Array): Promise<Write
   const { members } = task.target
   const credentials = credentialsIn(task.target.credentialsFile)
   const clusters = Array.from({ length: task.connections }, () => new ClusterClient({ credentials, members }))
-  const sessions = await Promise.all(Array.from({ length: task.clients }, (_, i) => new Promise<Session>((resolve, reject) => {
-    const cluster = clusters[i % clusters.length] as ClusterClient
-    openSession(cluster, performance.now() + TIMEOUT_MS, (opened) => { if (opened.ok) resolve(opened.value); else reject(new Error(opened.error.message)) })
-  })))
+  const sessions = await Promise.all(
+    Array.from(
+      { length: task.clients },
+      (_, i) =>
+        new Promise<Session>((resolve, reject) => {
+          const cluster = clusters[i % clusters.length] as ClusterClient
+          openSession(cluster, performance.now() + TIMEOUT_MS, (opened) => {
+            if (opened.ok) resolve(opened.value)
+            else reject(new Error(opened.error.message))
+          })
+        }),
+    ),
+  )
   return (client, key, done) => {
     const session = sessions[client] as Session
-    session.write({ kind: 'put', key: `bench/${key}`, value }, performance.now() + TIMEOUT_MS, (outcome) => { done(outcome.kind === 'done' ? null : outcome.kind) })
+    session.write({ kind: 'put', key: `bench/${key}`, value }, performance.now() + TIMEOUT_MS, (outcome) => {
+      done(outcome.kind === 'done' ? null : outcome.kind)
+    })
   }
 }
 
@@ -33,7 +44,9 @@ function etcdWriter(task: ClientTask, value: Uint8Array): Write {
   const connections = Array.from({ length: task.connections }, () => connectEtcd(endpoint))
   const bytes = Buffer.from(value)
   return (client, key, done) => {
-    connections[client % connections.length]?.put(Buffer.from(`bench/${key}`), bytes, (error) => { done(error?.message ?? null) })
+    connections[client % connections.length]?.put(Buffer.from(`bench/${key}`), bytes, (error) => {
+      done(error?.message ?? null)
+    })
   }
 }
 
@@ -48,10 +61,15 @@ async function measure(task: ClientTask): Promise<Measured> {
   let errors = 0
   let next = 0
   let busyBeforeMs = 0
-  setTimeout(() => { busyBeforeMs = busyMs() }, task.warmUpMs)
+  setTimeout(() => {
+    busyBeforeMs = busyMs()
+  }, task.warmUpMs)
   const loop = (client: number, finished: () => void): void => {
     const sentMs = performance.now()
-    if (sentMs >= endMs) { finished(); return }
+    if (sentMs >= endMs) {
+      finished()
+      return
+    }
     write(client, next++ % KEYS, (error) => {
       const now = performance.now()
       if (error !== null) errors += 1
@@ -59,11 +77,28 @@ async function measure(task: ClientTask): Promise<Measured> {
       loop(client, finished)
     })
   }
-  await Promise.all(Array.from({ length: task.clients }, (_, client) => new Promise<void>((resolve) => { loop(client, resolve) })))
+  await Promise.all(
+    Array.from(
+      { length: task.clients },
+      (_, client) =>
+        new Promise<void>((resolve) => {
+          loop(client, resolve)
+        }),
+    ),
+  )
   const coresBusy = (busyMs() - busyBeforeMs) / task.measureMs
   const sorted = Float64Array.from(latencies).sort()
-  const percentile = (share: number): number => sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? Number.NaN
-  return { opsPerSecond: (sorted.length * 1000) / task.measureMs, p50Ms: percentile(0.5), p99Ms: percentile(0.99), coresBusy, errors }
+  const percentile = (share: number): number =>
+    sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? Number.NaN
+  return {
+    opsPerSecond: (sorted.length * 1000) / task.measureMs,
+    p50Ms: percentile(0.5),
+    p99Ms: percentile(0.99),
+    coresBusy,
+    errors,
+  }
 }
 
-process.stdout.write(`${JSON.stringify(await measure(JSON.parse(process.argv[2] ?? '') as ClientTask))}\n`, () => { process.exit(0) })
+process.stdout.write(`${JSON.stringify(await measure(JSON.parse(process.argv[2] ?? '') as ClientTask))}\n`, () => {
+  process.exit(0)
+})

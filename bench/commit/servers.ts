@@ -16,14 +16,23 @@ export interface EtcdCluster {
   stop(): Promise<void>
 }
 
-export async function startQuorate(folder: string, profile: boolean, protocol: ProtocolName = 'raft', size = MEMBERS): Promise<ProcessCluster> {
+export async function startQuorate(
+  folder: string,
+  profile: boolean,
+  protocol: ProtocolName = 'raft',
+  size = MEMBERS,
+): Promise<ProcessCluster> {
   const ports = await freePorts(size)
   const members = ports.map((port, index) => ({ nodeId: `n${index + 1}`, host: '127.0.0.1', port }))
   await makeClusterFolders(folder, 'bench', members)
-  const cluster = new ProcessCluster(path.resolve('out/bench/agent.mjs'), {
-    clusterId: 'bench', folder, members, protocol,
-    directoryOf: (nodeId) => path.join(folder, nodeId),
-  }, (nodeId) => (profile ? ['--cpu-prof', `--cpu-prof-dir=${path.resolve('out/bench/profiles')}`, `--cpu-prof-name=${nodeId}.cpuprofile`] : []))
+  const cluster = new ProcessCluster(
+    path.resolve('out/bench/agent.mjs'),
+    { clusterId: 'bench', folder, members, protocol, directoryOf: (nodeId) => path.join(folder, nodeId) },
+    (nodeId) =>
+      profile
+        ? ['--cpu-prof', `--cpu-prof-dir=${path.resolve('out/bench/profiles')}`, `--cpu-prof-name=${nodeId}.cpuprofile`]
+        : [],
+  )
   await cluster.startAll()
   return cluster
 }
@@ -34,18 +43,48 @@ export async function startEtcd(folder: string): Promise<EtcdCluster | undefined
   const ports = await freePorts(MEMBERS * 2)
   const url = (index: number): string => `http://127.0.0.1:${ports[index] ?? 0}`
   const initial = Array.from({ length: MEMBERS }, (_, i) => `n${i + 1}=${url(MEMBERS + i)}`).join(',')
-  const children = Array.from({ length: MEMBERS }, (_, i): ChildProcess => spawn('etcd', [
-    '--name', `n${i + 1}`, '--data-dir', path.join(folder, `etcd-n${i + 1}`),
-    '--listen-client-urls', url(i), '--advertise-client-urls', url(i),
-    '--listen-peer-urls', url(MEMBERS + i), '--initial-advertise-peer-urls', url(MEMBERS + i),
-    '--initial-cluster', initial, '--initial-cluster-state', 'new', '--initial-cluster-token', 'bench',
-  ], { stdio: 'ignore' }))
+  const children = Array.from({ length: MEMBERS }, (_, i): ChildProcess =>
+    spawn(
+      'etcd',
+      [
+        '--name',
+        `n${i + 1}`,
+        '--data-dir',
+        path.join(folder, `etcd-n${i + 1}`),
+        '--listen-client-urls',
+        url(i),
+        '--advertise-client-urls',
+        url(i),
+        '--listen-peer-urls',
+        url(MEMBERS + i),
+        '--initial-advertise-peer-urls',
+        url(MEMBERS + i),
+        '--initial-cluster',
+        initial,
+        '--initial-cluster-state',
+        'new',
+        '--initial-cluster-token',
+        'bench',
+      ],
+      { stdio: 'ignore' },
+    ),
+  )
   const stop = async (): Promise<void> => {
-    await Promise.all(children.map((child) => new Promise<void>((resolve) => {
-      if (child.exitCode !== null || child.signalCode !== null) { resolve(); return }
-      child.once('exit', () => { resolve() })
-      child.kill('SIGKILL')
-    })))
+    await Promise.all(
+      children.map(
+        (child) =>
+          new Promise<void>((resolve) => {
+            if (child.exitCode !== null || child.signalCode !== null) {
+              resolve()
+              return
+            }
+            child.once('exit', () => {
+              resolve()
+            })
+            child.kill('SIGKILL')
+          }),
+      ),
+    )
   }
   const leaderEndpoint = async (): Promise<string> => {
     const deadline = performance.now() + START_TIMEOUT_MS

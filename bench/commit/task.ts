@@ -2,7 +2,9 @@ import type { PeerAddress } from '../../src/contract/agent'
 
 /** What one client process is to do, given to it as JSON. */
 export interface ClientTask {
-  readonly target: { readonly kind: 'quorate'; readonly members: readonly PeerAddress[]; readonly credentialsFile: string } | { readonly kind: 'etcd'; readonly endpoint: string }
+  readonly target:
+    | { readonly kind: 'quorate'; readonly members: readonly PeerAddress[]; readonly credentialsFile: string }
+    | { readonly kind: 'etcd'; readonly endpoint: string }
   readonly clients: number
   /** Connections the clients are spread over. */
   readonly connections: number

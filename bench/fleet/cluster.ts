@@ -21,10 +21,19 @@ export async function startConsole(data: string) {
   return { client, child, stop }
 }
 
-export const untilView = (client: ConsoleClient, clusterId: string, isReady: (view: ClusterView) => boolean): Promise<unknown> =>
-  until('the cluster', TIMEOUT_MS, async () => isReady(value(await client.call('clusters.view', { clusterId }))) || sleep(LOOK_EVERY_MS, false))
+export const untilView = (
+  client: ConsoleClient,
+  clusterId: string,
+  isReady: (view: ClusterView) => boolean,
+): Promise<unknown> =>
+  until(
+    'the cluster',
+    TIMEOUT_MS,
+    async () => isReady(value(await client.call('clusters.view', { clusterId }))) || sleep(LOOK_EVERY_MS, false),
+  )
 
-export const hasLeader = ({ derivation: { leader } }: ClusterView): boolean => 'value' in leader && leader.value !== null
+export const hasLeader = ({ derivation: { leader } }: ClusterView): boolean =>
+  'value' in leader && leader.value !== null
 
 async function writesPerSecond(client: ConsoleClient, clusterId: string): Promise<number> {
   const { nodes, credentialsFile } = value(await client.call('sandbox.state', { clusterId }))
@@ -41,7 +50,12 @@ async function compareWrites(client: ConsoleClient, onHosts: string): Promise<Fi
     local.push(await writesPerSecond(client, id))
   }
   const from = { tlsPerSecond: percentile(remote, 0.5), localPerSecond: percentile(local, 0.5) }
-  return { what: `writes with TLS, ${WRITES.clients} clients, share of a local cluster's`, value: from.tlsPerSecond / from.localPerSecond, atLeast: 2 / 3, from }
+  return {
+    what: `writes with TLS, ${WRITES.clients} clients, share of a local cluster's`,
+    value: from.tlsPerSecond / from.localPerSecond,
+    atLeast: 2 / 3,
+    from,
+  }
 }
 
 export async function measureCluster(): Promise<readonly Figure[]> {
@@ -52,7 +66,14 @@ export async function measureCluster(): Promise<readonly Figure[]> {
   const data = path.join(folder, 'data')
   const first = await startConsole(data)
   const askedAtMs = Date.now()
-  const { id } = value(await first.client.call('sandbox.create', { name: 'west', nodes: 3, hosts: names.map((name) => ({ name })), sshConfig: config }))
+  const { id } = value(
+    await first.client.call('sandbox.create', {
+      name: 'west',
+      nodes: 3,
+      hosts: names.map((name) => ({ name })),
+      sshConfig: config,
+    }),
+  )
   await untilView(first.client, id, hasLeader)
   const created = { what: 'create on 3 fresh hosts to a leader, s', value: (Date.now() - askedAtMs) / 1000, atMost: 5 }
   await first.stop()
@@ -60,7 +81,18 @@ export async function measureCluster(): Promise<readonly Figure[]> {
   const startedAtMs = Date.now()
   const { client } = await startConsole(data)
   const from = { consoleAnswersMs: Date.now() - startedAtMs }
-  await untilView(client, id, ({ moment }) => moment.observations.filter(({ reachability, atMs }) => reachability === 'ok' && atMs > startedAtMs).length === names.length)
-  const observed = { what: 'console started to 3 members observed, s', value: (Date.now() - startedAtMs) / 1000, atMost: 2, from }
+  await untilView(
+    client,
+    id,
+    ({ moment }) =>
+      moment.observations.filter(({ reachability, atMs }) => reachability === 'ok' && atMs > startedAtMs).length ===
+      names.length,
+  )
+  const observed = {
+    what: 'console started to 3 members observed, s',
+    value: (Date.now() - startedAtMs) / 1000,
+    atMost: 2,
+    from,
+  }
   return [created, observed, await compareWrites(client, id)]
 }

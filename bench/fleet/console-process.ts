@@ -1,7 +1,7 @@
 /**
- * The console's own code for hosts, without clusters: console-process CONFIG HOST... A window speaks on descriptor 3; the hosts are reached once it
- * watches them. Each message of the parent is answered with what the process has used. Not measured: writing history, and loading the package ssh2
- * once, which this bundle does at its start.
+ * The console's own code for hosts, without clusters: console-process CONFIG HOST... A window speaks on descriptor 3;
+ * the hosts are reached once it watches them. Each message of the parent is answered with what the process has used.
+ * Not measured: writing history, and loading the package ssh2 once, which this bundle does at its start.
  */
 import { readFileSync } from 'node:fs'
 import { Socket } from 'node:net'
@@ -30,14 +30,27 @@ const ways = createWays()
 const network = openNetwork({ config: sshConfig, questions: NOBODY, tell: ways.tell })
 let failures = 0
 const used = new UsedHosts({
-  network: () => network, clusters: () => names.map((id) => ({ id, paused: false }) as ClusterInfo), stateOf: () => null, targetOf: (via) => ({ via, sshConfig }),
-  tell: () => void (failures += 1), nowMs: Date.now, onFigures: () => undefined,
+  network: () => network,
+  clusters: () => names.map((id) => ({ id, paused: false }) as ClusterInfo),
+  stateOf: () => null,
+  targetOf: (via) => ({ via, sshConfig }),
+  tell: () => void (failures += 1),
+  nowMs: Date.now,
+  onFigures: () => undefined,
 })
 const desk = { answer: () => false } as unknown as QuestionDesk
 serveChannel(socketChannel(new Socket({ fd: 3 })), hostsContract, hostHandlers({ desk, ways, used }), { log: console })
 
-process.on('disconnect', () => process.exit()).on('message', () => {
-  const { user, system } = process.cpuUsage()
-  const [childrenUser = 0, childrenSystem = 0] = readFileSync('/proc/self/stat', 'utf8').split(') ')[1]?.split(' ').slice(13).map(Number) ?? []
-  process.send?.({ cpuMs: (user + system) / 1000, childrenCpuMs: (childrenUser + childrenSystem) * TICK_MS, residentMb: process.memoryUsage.rss() / 1e6, failures } satisfies Usage)
-})
+process
+  .on('disconnect', () => process.exit())
+  .on('message', () => {
+    const { user, system } = process.cpuUsage()
+    const [childrenUser = 0, childrenSystem = 0] =
+      readFileSync('/proc/self/stat', 'utf8').split(') ')[1]?.split(' ').slice(13).map(Number) ?? []
+    process.send?.({
+      cpuMs: (user + system) / 1000,
+      childrenCpuMs: (childrenUser + childrenSystem) * TICK_MS,
+      residentMb: process.memoryUsage.rss() / 1e6,
+      failures,
+    } satisfies Usage)
+  })

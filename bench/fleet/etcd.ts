@@ -7,10 +7,11 @@ import { atEnd, millisecondsOf, percentile, startServers, TIMEOUT_MS, type Figur
 
 const CALLS = 1_000
 
-const timeCall = (endpoint: EtcdEndpoint): Promise<number> => millisecondsOf(async () => {
-  const answer = await endpoint.status(null, Date.now() + TIMEOUT_MS)
-  if (!answer.ok) throw answer.error
-})
+const timeCall = (endpoint: EtcdEndpoint): Promise<number> =>
+  millisecondsOf(async () => {
+    const answer = await endpoint.status(null, Date.now() + TIMEOUT_MS)
+    if (!answer.ok) throw answer.error
+  })
 
 export async function measureEtcd(): Promise<readonly Figure[]> {
   const { folder, config } = startServers(1, 2, '--plain')
@@ -20,7 +21,10 @@ export async function measureEtcd(): Promise<readonly Figure[]> {
   const address = await etcd.leaderEndpoint()
   const network = openNetwork({ config, questions: NOBODY })
   const tunnel = new Tunnels(network, 'host1').open(splitEndpoint(address))
-  const [near, far] = [new EtcdEndpoint(address, { tls: null, tunnel: null }), new EtcdEndpoint(address, { tls: null, tunnel })]
+  const [near, far] = [
+    new EtcdEndpoint(address, { tls: null, tunnel: null }),
+    new EtcdEndpoint(address, { tls: null, tunnel }),
+  ]
   for (const each of [network, tunnel, near, far]) atEnd(() => each.close())
   const [direct, tunnelled]: [number[], number[]] = [[], []]
   for (let calls = 0; calls < CALLS; calls += 1) {
@@ -28,5 +32,12 @@ export async function measureEtcd(): Promise<readonly Figure[]> {
     tunnelled.push(await timeCall(far))
   }
   const from = { directP50Ms: percentile(direct, 0.5), tunnelP50Ms: percentile(tunnelled, 0.5) }
-  return [{ what: 'etcd call through 2 jumps, times the direct one', value: from.tunnelP50Ms / from.directP50Ms, atMost: 3, from }]
+  return [
+    {
+      what: 'etcd call through 2 jumps, times the direct one',
+      value: from.tunnelP50Ms / from.directP50Ms,
+      atMost: 3,
+      from,
+    },
+  ]
 }

@@ -9,7 +9,16 @@ import { hostScript } from '../../src/core/host'
 import { socketChannel } from '../../src/wire/channel'
 import { clientOver, type ConsoleClient } from '../../src/wire/client'
 import type { Usage } from './console-process'
-import { atEnd, millisecondsOf, percentile, startNode, startServers, TIMEOUT_MS, type Figure, type Servers } from './stage'
+import {
+  atEnd,
+  millisecondsOf,
+  percentile,
+  startNode,
+  startServers,
+  TIMEOUT_MS,
+  type Figure,
+  type Servers,
+} from './stage'
 
 const HOSTS = 100
 const HOSTS_BEHIND_JUMP = 60
@@ -18,7 +27,10 @@ const CALL_EVERY_MS = 20
 const IDLE_MS = 4 * HOST_ASKED_EVERY_MS
 
 async function startConsole({ config, names }: Servers) {
-  const { child, stop } = startNode(['out/bench/console-process.mjs', config, ...names], ['ignore', 'ignore', 'inherit', 'pipe', 'ipc'])
+  const { child, stop } = startNode(
+    ['out/bench/console-process.mjs', config, ...names],
+    ['ignore', 'ignore', 'inherit', 'pipe', 'ipc'],
+  )
   const client = clientOver(socketChannel((child.stdio[3] as Socket).on('error', () => undefined)))
   atEnd(() => client.close())
   const usage = async (): Promise<Usage> => (child.send('usage'), (await once(child, 'message'))[0] as Usage)
@@ -29,7 +41,9 @@ async function startConsole({ config, names }: Servers) {
 /** The console answers this call from memory. */
 const call = (client: ConsoleClient): Promise<unknown> => client.call('hosts.answer', { questionId: '', answer: null })
 
-/** Calls at a steady rate, also while calls wait. Returns the function that stops, and gives the p99 in milliseconds. */
+/**
+ * Calls at a steady rate, also while calls wait. Returns the function that stops, and gives the p99 in milliseconds.
+ */
 function keepCalling(client: ConsoleClient): () => Promise<number> {
   const calls: Promise<number>[] = []
   const timer = setInterval(() => void calls.push(millisecondsOf(() => call(client))), CALL_EVERY_MS)
@@ -52,9 +66,19 @@ function firstSamples(client: ConsoleClient): Promise<number> {
 /** The same sample, with one process for each host. */
 async function sampleBySsh({ config, names }: Servers): Promise<void> {
   const left = [...names]
-  await Promise.all(Array.from({ length: SSH_AT_ONCE }, async () => {
-    for (let host = left.shift(); host !== undefined; host = left.shift()) await promisify(execFile)('ssh', ['-F', config, '-o', 'BatchMode=yes', host, `echo 1 | {${hostScript('mark')}; }`])
-  }))
+  await Promise.all(
+    Array.from({ length: SSH_AT_ONCE }, async () => {
+      for (let host = left.shift(); host !== undefined; host = left.shift())
+        await promisify(execFile)('ssh', [
+          '-F',
+          config,
+          '-o',
+          'BatchMode=yes',
+          host,
+          `echo 1 | {${hostScript('mark')}; }`,
+        ])
+    }),
+  )
 }
 
 export async function measureHosts(): Promise<readonly Figure[]> {
@@ -75,9 +99,24 @@ export async function measureHosts(): Promise<readonly Figure[]> {
   await stop()
   const sshMs = await millisecondsOf(() => sampleBySsh(servers))
   return [
-    { what: `${HOSTS} hosts to the first sample, share of ssh's time`, value: ownMs / sshMs, atMost: 0.5, from: { ownMs, sshMs } },
-    { what: 'our CPU for that, ms a host', value: (reached.cpuMs - before.cpuMs - callsCpuMs) / HOSTS, atMost: 20, from: { notCountedCallsMs: callsCpuMs / HOSTS, notCountedSshLookUpMs: reached.childrenCpuMs / HOSTS } },
-    { what: "the window's calls meanwhile, p99 in ms above an idle process", value: busyP99Ms - idleP99Ms, atMost: 50, from: { busyP99Ms, idleP99Ms } },
+    {
+      what: `${HOSTS} hosts to the first sample, share of ssh's time`,
+      value: ownMs / sshMs,
+      atMost: 0.5,
+      from: { ownMs, sshMs },
+    },
+    {
+      what: 'our CPU for that, ms a host',
+      value: (reached.cpuMs - before.cpuMs - callsCpuMs) / HOSTS,
+      atMost: 20,
+      from: { notCountedCallsMs: callsCpuMs / HOSTS, notCountedSshLookUpMs: reached.childrenCpuMs / HOSTS },
+    },
+    {
+      what: "the window's calls meanwhile, p99 in ms above an idle process",
+      value: busyP99Ms - idleP99Ms,
+      atMost: 50,
+      from: { busyP99Ms, idleP99Ms },
+    },
     { what: 'idle host, MB resident', value: (rested.residentMb - before.residentMb) / HOSTS, atMost: 0.5 },
     { what: 'idle host, % of a core', value: (100 * (rested.cpuMs - reached.cpuMs)) / IDLE_MS / HOSTS, atMost: 0.1 },
   ]
@@ -87,5 +126,11 @@ export async function measureJump(): Promise<readonly Figure[]> {
   const { client, usage } = await startConsole(startServers(HOSTS_BEHIND_JUMP, 1, '--plain'))
   const heard = await firstSamples(client)
   const { failures } = await usage()
-  return [{ what: 'hosts behind one jump host, read at the first try', value: Math.min(heard, Math.max(0, HOSTS_BEHIND_JUMP - failures)), atLeast: HOSTS_BEHIND_JUMP }]
+  return [
+    {
+      what: 'hosts behind one jump host, read at the first try',
+      value: Math.min(heard, Math.max(0, HOSTS_BEHIND_JUMP - failures)),
+      atLeast: HOSTS_BEHIND_JUMP,
+    },
+  ]
 }

@@ -31,7 +31,10 @@ interface Place {
   readonly members: number
 }
 
-const wordsOn = (view: ClusterView | undefined): string => (view ? [inWords(view.derivation.sentence), ...view.moment.observations.flatMap(({ reason }) => reason ?? [])].join(' ') : '')
+const wordsOn = (view: ClusterView | undefined): string =>
+  view
+    ? [inWords(view.derivation.sentence), ...view.moment.observations.flatMap(({ reason }) => reason ?? [])].join(' ')
+    : ''
 
 async function ask<Answer>(child: ChildProcess, order: Plan | Deaths | 0): Promise<Answer> {
   child.send(order)
@@ -39,22 +42,43 @@ async function ask<Answer>(child: ChildProcess, order: Plan | Deaths | 0): Promi
 }
 
 /** Two clusters of etcd and one of Redis. Their pages are what the stand-ins of these engines play. */
-async function startReal(folder: string): Promise<{ readonly places: readonly Place[]; readonly recording: Plan['recording'] }> {
+async function startReal(
+  folder: string,
+): Promise<{ readonly places: readonly Place[]; readonly recording: Plan['recording'] }> {
   const places: Place[] = []
   for (const name of ['one', 'other']) {
     const etcd = await startEtcd(path.join(folder, name))
-    if (etcd === undefined) throw new Error('The part "clusters" needs etcd and Redis. On Debian: apt-get install etcd-server redis-server')
+    if (etcd === undefined)
+      throw new Error('The part "clusters" needs etcd and Redis. On Debian: apt-get install etcd-server redis-server')
     atEnd(() => etcd.stop())
     places.push({ engine: 'etcd', endpoint: await etcd.leaderEndpoint(), members: 3 })
   }
   execFileSync('redis-server', ['--version'])
   const [primary = '', ...replicas] = (await freePorts(3)).map(String)
   for (const port of [primary, ...replicas]) {
-    const settings = ['--port', port, '--bind', '127.0.0.1', '--dir', folder, '--dbfilename', `${port}.rdb`, '--save', '', '--repl-diskless-sync-delay', '0']
-    const server = spawn('redis-server', [...settings, ...(port === primary ? [] : ['--replicaof', '127.0.0.1', primary])], { stdio: 'ignore' })
+    const settings = [
+      '--port',
+      port,
+      '--bind',
+      '127.0.0.1',
+      '--dir',
+      folder,
+      '--dbfilename',
+      `${port}.rdb`,
+      '--save',
+      '',
+      '--repl-diskless-sync-delay',
+      '0',
+    ]
+    const server = spawn(
+      'redis-server',
+      [...settings, ...(port === primary ? [] : ['--replicaof', '127.0.0.1', primary])],
+      { stdio: 'ignore' },
+    )
     atEnd(() => server.kill('SIGKILL'))
   }
-  const info = (): string => execFileSync('sh', ['-c', `redis-cli -p ${primary} info 2>&1 || true`], { encoding: 'utf8' })
+  const info = (): string =>
+    execFileSync('sh', ['-c', `redis-cli -p ${primary} info 2>&1 || true`], { encoding: 'utf8' })
   await until('the replicas of Redis', TIMEOUT_MS, () => info().match(/state=online/g)?.length === replicas.length)
   const page = async (at: string): Promise<string> => (await fetch(`http://${places[0]?.endpoint ?? ''}${at}`)).text()
   const recording = { etcdMetrics: await page('/metrics'), etcdVars: await page('/debug/vars'), redisInfo: info() }
@@ -63,7 +87,10 @@ async function startReal(folder: string): Promise<{ readonly places: readonly Pl
 
 /** The console in a process of its own, and a window's client of it. */
 async function startWindow(folder: string, flags: readonly string[]) {
-  const { child } = startNode([...flags, 'out/bench/observe-console.mjs', path.join(folder, 'data')], ['ignore', 'inherit', 'inherit', 'pipe', 'ipc'])
+  const { child } = startNode(
+    [...flags, 'out/bench/observe-console.mjs', path.join(folder, 'data')],
+    ['ignore', 'inherit', 'inherit', 'pipe', 'ipc'],
+  )
   // It ends by itself, which writes its profile.
   atEnd(() => child.connected && (child.disconnect(), once(child, 'exit')))
   const client = clientOver(socketChannel((child.stdio[3] as Socket).on('error', () => undefined)))
@@ -76,9 +103,11 @@ async function startWindow(folder: string, flags: readonly string[]) {
     if (view.derivation.topology.nodes.every(({ reachability }) => reachability === 'ok')) failedAtMs.delete(clusterId)
     else if (!failedAtMs.has(clusterId)) failedAtMs.set(clusterId, Date.now())
   })
-  for (const stream of ['clusters.watch', 'health.watch', 'incidents.watch'] as const) client.open(stream, {}, () => undefined)
+  for (const stream of ['clusters.watch', 'health.watch', 'incidents.watch'] as const)
+    client.open(stream, {}, () => undefined)
   const wanted = new Map<string, Place>()
-  const isWell = ([id, { members }]: readonly [string, Place]): boolean => views.get(id)?.derivation.state === 'quorate' && views.get(id)?.moment.observations.length === members
+  const isWell = ([id, { members }]: readonly [string, Place]): boolean =>
+    views.get(id)?.derivation.state === 'quorate' && views.get(id)?.moment.observations.length === members
   return {
     failedAtMs,
     attach: async (places: readonly Place[]): Promise<string[]> => {
@@ -87,7 +116,12 @@ async function startWindow(folder: string, flags: readonly string[]) {
         const target = { engine: place.engine, endpoints: [place.endpoint], tls: null, auth: null }
         const attach = () => client.call('engines.attach', { name: `${place.engine} ${wanted.size + 1}`, target })
         // A busy machine may let the first try run out of time.
-        wanted.set(await until(`${place.endpoint} to be attached`, TIMEOUT_MS, () => attach().then((tried) => (tried.ok ? tried.value.id : void say(tried.error.message)))), place)
+        wanted.set(
+          await until(`${place.endpoint} to be attached`, TIMEOUT_MS, () =>
+            attach().then((tried) => (tried.ok ? tried.value.id : void say(tried.error.message))),
+          ),
+          place,
+        )
       }
       value(await client.call('system.setSettings', { pollIntervalMs: INTERVAL_MS }))
       await until('all clusters to be well', 2 * INTERVAL_MS, () => [...wanted].every(isWell)).catch(() => undefined)
@@ -97,28 +131,54 @@ async function startWindow(folder: string, flags: readonly string[]) {
       await pause(WARM_UP_ROUNDS * INTERVAL_MS)
       const [before, beganMs, seconds] = [await ask<Usage>(child, 0), performance.now(), [] as Usage[]]
       // By the clock, so that the time measured holds whole rounds however long the console takes to answer.
-      for (let atMs = 1_000; atMs <= rounds * INTERVAL_MS; atMs += 1_000) seconds.push(await ask<Usage>(await pause(Math.max(0, beganMs + atMs - performance.now()), child), 0))
+      for (let atMs = 1_000; atMs <= rounds * INTERVAL_MS; atMs += 1_000)
+        seconds.push(await ask<Usage>(await pause(Math.max(0, beganMs + atMs - performance.now()), child), 0))
       const { cpuMs, heapMb } = await ask<Usage>(child, 0)
       const coreShare = (cpuMs - before.cpuMs) / (performance.now() - beganMs)
       const ends = [before, ...seconds].filter((_, second) => (second * 1_000) % INTERVAL_MS === 0)
-      say(`% of a core in each round: ${ends.slice(1).map((end, i) => (100 * (end.cpuMs - (ends[i]?.cpuMs ?? 0)) / INTERVAL_MS).toFixed(1)).join(' ')}`)
+      say(
+        `% of a core in each round: ${ends
+          .slice(1)
+          .map((end, i) => ((100 * (end.cpuMs - (ends[i]?.cpuMs ?? 0))) / INTERVAL_MS).toFixed(1))
+          .join(' ')}`,
+      )
       for (const [id] of [...wanted].filter((each) => !isWell(each))) say(`Not well: ${id} ${wordsOn(views.get(id))}`)
-      return { coreShare, heapMb, residentMb: Math.max(...seconds.map(({ residentMb }) => residentMb)), clustersWell: [...wanted].filter(isWell).length }
+      return {
+        coreShare,
+        heapMb,
+        residentMb: Math.max(...seconds.map(({ residentMb }) => residentMb)),
+        clustersWell: [...wanted].filter(isWell).length,
+      }
     },
   }
 }
 
-export async function manyClusters({ count, rounds, deaths, isProfiled }: Readonly<Record<'count' | 'rounds' | 'deaths', number>> & { readonly isProfiled: boolean }): Promise<readonly Figure[]> {
+export async function manyClusters({
+  count,
+  rounds,
+  deaths,
+  isProfiled,
+}: Readonly<Record<'count' | 'rounds' | 'deaths', number>> & { readonly isProfiled: boolean }): Promise<
+  readonly Figure[]
+> {
   const folder = mkdtempSync(path.join(tmpdir(), 'quorate-observe-'))
   atEnd(() => rmSync(folder, { recursive: true, force: true }))
   const { places: real, recording } = await startReal(folder)
   const clusters: Plan['clusters'][number][] = []
-  for (let at = 0; at < count - real.length; at += 1) clusters.push({ engine: ENGINES[at % ENGINES.length] ?? 'etcd', ports: await freePorts(3 + (at % 3)) })
+  for (let at = 0; at < count - real.length; at += 1)
+    clusters.push({ engine: ENGINES[at % ENGINES.length] ?? 'etcd', ports: await freePorts(3 + (at % 3)) })
   const members = startNode(['out/bench/observe-members.mjs'], ['ignore', 'inherit', 'inherit', 'ipc']).child
   await ask(members, { recording, clusters })
-  const played = clusters.map(({ engine, ports }) => ({ engine, endpoint: `127.0.0.1:${ports[0] ?? 0}`, members: ports.length }))
+  const played = clusters.map(({ engine, ports }) => ({
+    engine,
+    endpoint: `127.0.0.1:${ports[0] ?? 0}`,
+    members: ports.length,
+  }))
 
-  const window = await startWindow(folder, isProfiled ? ['--cpu-prof', '--cpu-prof-dir=out/bench/profiles', '--cpu-prof-name=console.cpuprofile'] : [])
+  const window = await startWindow(
+    folder,
+    isProfiled ? ['--cpu-prof', '--cpu-prof-dir=out/bench/profiles', '--cpu-prof-name=console.cpuprofile'] : [],
+  )
   say('One cluster')
   await window.attach(real.slice(0, 1))
   const one = await window.measure(1)
@@ -127,14 +187,40 @@ export async function manyClusters({ count, rounds, deaths, isProfiled }: Readon
   const all = await window.measure(rounds)
   say(`A member dies in each of ${ids.length} clusters`)
   const diedAtMs = await ask<number[]>(members, { deaths: ids.length, intervalMs: INTERVAL_MS })
-  await until('the window to see each death', 3 * INTERVAL_MS, () => ids.every((id) => window.failedAtMs.has(id))).catch(() => say(`Not seen: ${ids.filter((id) => !window.failedAtMs.has(id)).join(' ')}`))
+  await until('the window to see each death', 3 * INTERVAL_MS, () =>
+    ids.every((id) => window.failedAtMs.has(id)),
+  ).catch(() => say(`Not seen: ${ids.filter((id) => !window.failedAtMs.has(id)).join(' ')}`))
   const tookMs = ids.map((id, at) => (window.failedAtMs.get(id) ?? Infinity) - (diedAtMs[at] ?? Number.NaN))
   const memberCount = [...real, ...played].reduce((sum, place) => sum + place.members, 0)
   return [
-    { what: 'clusters that are well', value: all.clustersWell, atLeast: count, from: { real: real.length, members: memberCount } },
-    { what: 'processor time of the console, % of a core', value: 100 * all.coreShare, atMost: 15, from: { withOneCluster: 100 * one.coreShare } },
-    { what: 'memory above that with one cluster, MB', value: all.residentMb - one.residentMb, atMost: 150, from: { oneMb: one.residentMb, allMb: all.residentMb, ...all.heapMb } },
-    { what: 'deaths that the window saw, and not before they happened', value: tookMs.filter((ms) => ms >= 0 && ms < Infinity).length, atLeast: ids.length },
-    { what: 'median from a change to the window, ms', value: percentile(tookMs, 0.5), atMost: INTERVAL_MS / 2 + 200, from: { leastMs: Math.min(...tookMs), mostMs: Math.max(...tookMs) } },
+    {
+      what: 'clusters that are well',
+      value: all.clustersWell,
+      atLeast: count,
+      from: { real: real.length, members: memberCount },
+    },
+    {
+      what: 'processor time of the console, % of a core',
+      value: 100 * all.coreShare,
+      atMost: 15,
+      from: { withOneCluster: 100 * one.coreShare },
+    },
+    {
+      what: 'memory above that with one cluster, MB',
+      value: all.residentMb - one.residentMb,
+      atMost: 150,
+      from: { oneMb: one.residentMb, allMb: all.residentMb, ...all.heapMb },
+    },
+    {
+      what: 'deaths that the window saw, and not before they happened',
+      value: tookMs.filter((ms) => ms >= 0 && ms < Infinity).length,
+      atLeast: ids.length,
+    },
+    {
+      what: 'median from a change to the window, ms',
+      value: percentile(tookMs, 0.5),
+      atMost: INTERVAL_MS / 2 + 200,
+      from: { leastMs: Math.min(...tookMs), mostMs: Math.max(...tookMs) },
+    },
   ]
 }

@@ -1,4 +1,7 @@
-/** The whole console, with its history: console-process FOLDER. A window speaks on descriptor 3. Each message of the parent is answered with what the process has used. */
+/**
+ * The whole console, with its history: console-process FOLDER. A window speaks on descriptor 3. Each message of the
+ * parent is answered with what the process has used.
+ */
 import { Socket } from 'node:net'
 import { getHeapSpaceStatistics } from 'node:v8'
 import { MEMORY_ONLY } from '../../src/contract/ports'
@@ -14,16 +17,33 @@ export interface Usage {
 }
 
 const opened = await createConsole({
-  dataDirectory: process.argv[2] ?? '', version: '0.0.0', transport: 'loopback', secrets: MEMORY_ONLY, nativeBinding: null, firstCluster: false, programs: import.meta.dirname,
-  forkAgent: async () => fail('start-failed', 'This console runs no members.'), log: { info: () => undefined, warn: console.error, error: console.error }, nowMs: Date.now, notify: () => undefined,
+  dataDirectory: process.argv[2] ?? '',
+  version: '0.0.0',
+  transport: 'loopback',
+  secrets: MEMORY_ONLY,
+  nativeBinding: null,
+  firstCluster: false,
+  programs: import.meta.dirname,
+  forkAgent: async () => fail('start-failed', 'This console runs no members.'),
+  log: { info: () => undefined, warn: console.error, error: console.error },
+  nowMs: Date.now,
+  notify: () => undefined,
 })
 if (!opened.ok) throw new Error(opened.error.message)
 opened.value.connect(socketChannel(new Socket({ fd: 3 }).on('error', () => undefined)))
 
 const heapMb = (isYoung: boolean): number =>
-  getHeapSpaceStatistics().filter(({ space_name }) => space_name.startsWith('new_') === isYoung).reduce((sum, space) => sum + space.physical_space_size, 0) / 1e6
+  getHeapSpaceStatistics()
+    .filter(({ space_name }) => space_name.startsWith('new_') === isYoung)
+    .reduce((sum, space) => sum + space.physical_space_size, 0) / 1e6
 
-process.on('disconnect', () => void opened.value.stop().finally(() => process.exit())).on('message', () => {
-  const { user, system } = process.cpuUsage()
-  process.send?.({ cpuMs: (user + system) / 1_000, residentMb: process.memoryUsage.rss() / 1e6, heapMb: { youngMb: heapMb(true), oldMb: heapMb(false) } } satisfies Usage)
-})
+process
+  .on('disconnect', () => void opened.value.stop().finally(() => process.exit()))
+  .on('message', () => {
+    const { user, system } = process.cpuUsage()
+    process.send?.({
+      cpuMs: (user + system) / 1_000,
+      residentMb: process.memoryUsage.rss() / 1e6,
+      heapMb: { youngMb: heapMb(true), oldMb: heapMb(false) },
+    } satisfies Usage)
+  })

@@ -21,10 +21,13 @@ async function serve({ recording, clusters }: Plan): Promise<void> {
   for (const [cluster, { engine, ports }] of clusters.entries()) {
     for (const [member, port] of ports.entries()) {
       const sockets = new Set<Socket>()
-      const fate: (typeof doomed)[number] = { onAsked: null, die: () => {
-        server.close()
-        for (const socket of sockets) socket.destroy()
-      } }
+      const fate: (typeof doomed)[number] = {
+        onAsked: null,
+        die: () => {
+          server.close()
+          for (const socket of sockets) socket.destroy()
+        },
+      }
       const seat: Seat = { cluster, member, ports, onAsked: () => fate.onAsked?.() }
       const answer = STAND_INS[engine](seat, recording)
       const server = createServer({ noDelay: true }, (socket) => {
@@ -37,17 +40,31 @@ async function serve({ recording, clusters }: Plan): Promise<void> {
   }
 }
 
-/** Members die at times that are spread evenly between two questions to them. Drawn times would move the median by more than the budget allows. */
-const kill = ({ deaths, intervalMs }: Deaths): Promise<number[]> => Promise.all(doomed.slice(0, deaths).map((fate, at) => new Promise<number>((resolve) => {
-  fate.onAsked = () => {
-    fate.onAsked = null
-    setTimeout(() => {
-      fate.die()
-      resolve(Date.now())
-    }, ((at + 0.5) / deaths) * intervalMs)
-  }
-})))
+/**
+ * Members die at times that are spread evenly between two questions to them. Drawn times would move the median by more
+ * than the budget allows.
+ */
+const kill = ({ deaths, intervalMs }: Deaths): Promise<number[]> =>
+  Promise.all(
+    doomed.slice(0, deaths).map(
+      (fate, at) =>
+        new Promise<number>((resolve) => {
+          fate.onAsked = () => {
+            fate.onAsked = null
+            setTimeout(
+              () => {
+                fate.die()
+                resolve(Date.now())
+              },
+              ((at + 0.5) / deaths) * intervalMs,
+            )
+          }
+        }),
+    ),
+  )
 
-process.on('disconnect', () => process.exit()).on('message', (order: Plan | Deaths) => {
-  void ('deaths' in order ? kill(order) : serve(order)).then((answer) => process.send?.(answer ?? null))
-})
+process
+  .on('disconnect', () => process.exit())
+  .on('message', (order: Plan | Deaths) => {
+    void ('deaths' in order ? kill(order) : serve(order)).then((answer) => process.send?.(answer ?? null))
+  })

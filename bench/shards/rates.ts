@@ -9,7 +9,22 @@ const LINK_BYTES_PER_SECOND = 250_000
 async function limitLinks({ console, clusterId, nodes }: Cluster, bytesPerSecondMax: number): Promise<void> {
   for (const [at, { nodeId: from }] of nodes.entries()) {
     for (const { nodeId: to } of nodes.slice(at + 1)) {
-      value(await console.call('sandbox.addFault', { clusterId, fault: { kind: 'link', from, to, bothWays: true, cut: false, latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax } }))
+      value(
+        await console.call('sandbox.addFault', {
+          clusterId,
+          fault: {
+            kind: 'link',
+            from,
+            to,
+            bothWays: true,
+            cut: false,
+            latencyMs: 0,
+            jitterMs: 0,
+            loss: 0,
+            bytesPerSecondMax,
+          },
+        }),
+      )
     }
   }
 }
@@ -23,8 +38,18 @@ async function compare(settings: Settings, clients: number, bytesPerSecondMax?: 
   return compareRates(await side('4 groups', 4), await side('one group'), clients, settings)
 }
 
-export const measureLinks = async (settings: Settings): Promise<readonly Figure[]> =>
-  [{ what: '64 clients, links of 250 KB/s: writes of 4 groups, times those of one', atLeast: 2.5, ...await compare(settings, 64, LINK_BYTES_PER_SECOND) }]
+export const measureLinks = async (settings: Settings): Promise<readonly Figure[]> => [
+  {
+    what: '64 clients, links of 250 KB/s: writes of 4 groups, times those of one',
+    atLeast: 2.5,
+    ...(await compare(settings, 64, LINK_BYTES_PER_SECOND)),
+  },
+]
 
-export const measureUnlimited = async (settings: Settings): Promise<readonly Figure[]> =>
-  [{ what: '256 clients, no limit: writes of 4 groups, times those of one', atLeast: 0.5, ...await compare(settings, 256) }]
+export const measureUnlimited = async (settings: Settings): Promise<readonly Figure[]> => [
+  {
+    what: '256 clients, no limit: writes of 4 groups, times those of one',
+    atLeast: 0.5,
+    ...(await compare(settings, 256)),
+  },
+]

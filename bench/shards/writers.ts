@@ -31,10 +31,13 @@ export async function writeDuring(send: Write, clients: number, work: () => Prom
   const loop = async (client: number): Promise<void> => {
     while (phase !== 'over') {
       const sentMs = performance.now()
-      const isDone = await send(client, count++).then(() => true, (error: unknown) => {
-        if (counted.failed++ === 0) say(`A write failed: ${String(error)}`)
-        return false
-      })
+      const isDone = await send(client, count++).then(
+        () => true,
+        (error: unknown) => {
+          if (counted.failed++ === 0) say(`A write failed: ${String(error)}`)
+          return false
+        },
+      )
       if (phase === 'working' && isDone) counted.done++
       if (phase !== 'warming') counted.longestMs = Math.max(counted.longestMs, performance.now() - sentMs)
     }
@@ -43,7 +46,9 @@ export async function writeDuring(send: Write, clients: number, work: () => Prom
   await sleep(WARM_UP_MS)
   phase = 'working'
   const beganMs = performance.now()
-  await work().finally(() => { phase = 'over' })
+  await work().finally(() => {
+    phase = 'over'
+  })
   const tookMs = performance.now() - beganMs
   await loops
   return { ...counted, tookMs }
@@ -53,9 +58,15 @@ export const keyOf = (number: number): string => `bench/${number}`
 
 /** Each client has a session of its own. */
 export async function putsOf(client: Client, clients: number, keys: number): Promise<Write> {
-  const sessions = await Promise.all(Array.from({ length: clients }, async () => value(await client.openSession(TIMEOUT_MS))))
+  const sessions = await Promise.all(
+    Array.from({ length: clients }, async () => value(await client.openSession(TIMEOUT_MS))),
+  )
   return async (at, count) => {
-    const outcome = await write(present(sessions[at], 'each client has a session'), { kind: 'put', key: keyOf(count % keys), value: VALUE }, client.cluster.nowMs() + TIMEOUT_MS)
+    const outcome = await write(
+      present(sessions[at], 'each client has a session'),
+      { kind: 'put', key: keyOf(count % keys), value: VALUE },
+      client.cluster.nowMs() + TIMEOUT_MS,
+    )
     if (outcome.kind !== 'done') throw new Error(JSON.stringify(outcome))
   }
 }
@@ -77,7 +88,9 @@ async function rateOf({ name, send, pids }: Side, clients: number, seconds: numb
   })
   if (failed > 0) throw new Error(`${failed} writes to ${name} failed, so its rate means nothing.`)
   const perSecond = (done * 1_000) / tookMs
-  say(`${name.padEnd(10)} ${String(clients).padStart(4)} clients ${String(rounded(perSecond)).padStart(7)}/s${pids ? `  ${rounded(usedUs / done)} µs of the nodes' CPU each` : ''}`)
+  say(
+    `${name.padEnd(10)} ${String(clients).padStart(4)} clients ${String(rounded(perSecond)).padStart(7)}/s${pids ? `  ${rounded(usedUs / done)} µs of the nodes' CPU each` : ''}`,
+  )
   return perSecond
 }
 
@@ -89,5 +102,8 @@ export async function compareRates(ours: Side, theirs: Side, clients: number, { 
     one.push(await rateOf(ours, clients, seconds))
     other.push(await rateOf(theirs, clients, seconds))
   }
-  return { value: median(one) / median(other), from: { [`${ours.name}, per second`]: median(one), [`${theirs.name}, per second`]: median(other) } }
+  return {
+    value: median(one) / median(other),
+    from: { [`${ours.name}, per second`]: median(one), [`${theirs.name}, per second`]: median(other) },
+  }
 }

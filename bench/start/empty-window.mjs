@@ -1,4 +1,5 @@
-// The measure of `bench -- start`: a window of the same size with one word in it, which reports its first paint as Quorate does.
+// The measure of `bench -- start`: a window of the same size with one word in it, which reports its first paint as
+// Quorate does.
 import { app, BrowserWindow } from 'electron'
 
 const PAINT = `new Promise((resolve) => new PerformanceObserver(() => {

@@ -9,15 +9,17 @@ const DRAG = { stops: 24, movesBetween: 6 }
 
 const beside = (value, budget) => ({ value, budget, met: value <= budget })
 const keys = ({ keyToPaintMs, keptUp }) => ({ keptUp, keyToPaintP95Ms: beside(keyToPaintMs, 100) })
-const painted = (page) => page.evaluate(() => new Promise((resolve) => globalThis.requestAnimationFrame(() => setTimeout(resolve))))
+const painted = (page) =>
+  page.evaluate(() => new Promise((resolve) => globalThis.requestAnimationFrame(() => setTimeout(resolve))))
 /** Cheaper for the page than a locator, whose script would be counted. */
-const until = (page, selector) => page.evaluate(async (wanted) => {
-  const endMs = performance.now() + 60_000
-  while (!globalThis.document.querySelector(wanted)) {
-    if (performance.now() > endMs) throw new Error(`The page never showed ${wanted}.`)
-    await new Promise((resolve) => setTimeout(resolve, 20))
-  }
-}, selector)
+const until = (page, selector) =>
+  page.evaluate(async (wanted) => {
+    const endMs = performance.now() + 60_000
+    while (!globalThis.document.querySelector(wanted)) {
+      if (performance.now() > endMs) throw new Error(`The page never showed ${wanted}.`)
+      await new Promise((resolve) => setTimeout(resolve, 20))
+    }
+  }, selector)
 
 async function overview(page, open) {
   await open('hundred', '/')
@@ -25,7 +27,12 @@ async function overview(page, open) {
   await sleep(SETTLE_MS)
   const trace = await tracedWithKeys(page, ['ArrowDown'], () => sleep(WATCH_MS))
   // A machine that is too busy for two rounds a second must not look thrifty.
-  return { roundsPerSecond: trace.roundsPerSecond, cpuPercent: beside(rounded(trace.cpuPercent * Math.max(1, 2 / trace.roundsPerSecond)), 25), longestTaskMs: beside(trace.longestTaskMs, 50), ...keys(trace) }
+  return {
+    roundsPerSecond: trace.roundsPerSecond,
+    cpuPercent: beside(rounded(trace.cpuPercent * Math.max(1, 2 / trace.roundsPerSecond)), 25),
+    longestTaskMs: beside(trace.longestTaskMs, 50),
+    ...keys(trace),
+  }
 }
 
 /** The drawing is dragged about, so that every frame paints it, while all members go on answering. */
@@ -42,12 +49,22 @@ async function topology(page, open) {
   await page.mouse.move(500, 400)
   await page.mouse.down()
   const trace = await tracedWithKeys(page, ['ArrowRight', 'ArrowDown'], async () => {
-    for (let i = 0, endMs = Date.now() + WATCH_MS; Date.now() < endMs; i++) await page.mouse.move(500 + 40 * Math.sin(i / 9), 400)
+    for (let i = 0, endMs = Date.now() + WATCH_MS; Date.now() < endMs; i++)
+      await page.mouse.move(500 + 40 * Math.sin(i / 9), 400)
   })
   const frames = trace.scriptByFrame
   return {
-    roundsPerSecond: trace.roundsPerSecond, firstDrawingMs: beside(rounded(first.spans('begin', 'end')[0]), 500), meanScriptPerFrameMs: beside(rounded(sum(frames) / frames.length), 8),
-    frames: { count: frames.length, medianMs: percentile(frames, 0.5), p95Ms: percentile(frames, 0.95), longestMs: percentile(frames, 1) }, longestTaskMs: trace.longestTaskMs, ...keys(trace),
+    roundsPerSecond: trace.roundsPerSecond,
+    firstDrawingMs: beside(rounded(first.spans('begin', 'end')[0]), 500),
+    meanScriptPerFrameMs: beside(rounded(sum(frames) / frames.length), 8),
+    frames: {
+      count: frames.length,
+      medianMs: percentile(frames, 0.5),
+      p95Ms: percentile(frames, 0.95),
+      longestMs: percentile(frames, 1),
+    },
+    longestTaskMs: trace.longestTaskMs,
+    ...keys(trace),
   }
 }
 
@@ -66,14 +83,21 @@ async function events(page, open) {
       return Number(list.querySelector('li:last-child').ariaPosInSet)
     })
   })
-  return { rowsReached: { value: reached, atLeast: EVENTS, met: reached >= EVENTS }, longestTaskMs: beside(trace.longestTaskMs, 50), ...keys(trace) }
+  return {
+    rowsReached: { value: reached, atLeast: EVENTS, met: reached >= EVENTS },
+    longestTaskMs: beside(trace.longestTaskMs, 50),
+    ...keys(trace),
+  }
 }
 
 /** Runs in the page. */
 function stampNextMove() {
   const frame = () => new Promise((resolve) => globalThis.requestAnimationFrame(resolve))
-  const afterFrame = () => frame().then(() => globalThis.scheduler.postTask(() => undefined, { priority: 'user-blocking' }))
-  globalThis.rowsFilled = new Promise((resolve) => globalThis.addEventListener('pointermove', resolve, { once: true, capture: true })).then(async () => {
+  const afterFrame = () =>
+    frame().then(() => globalThis.scheduler.postTask(() => undefined, { priority: 'user-blocking' }))
+  globalThis.rowsFilled = new Promise((resolve) =>
+    globalThis.addEventListener('pointermove', resolve, { once: true, capture: true }),
+  ).then(async () => {
     console.timeStamp('moved')
     await afterFrame()
     console.timeStamp('answered')
@@ -83,7 +107,10 @@ function stampNextMove() {
   })
 }
 
-/** The answer is the frame with the ranks, counts and strips of the moment under the pointer. The sentences and figures of all rows in sight follow. */
+/**
+ * The answer is the frame with the ranks, counts and strips of the moment under the pointer. The sentences and figures
+ * of all rows in sight follow.
+ */
 async function timeBar(page, open) {
   await open('hundred', '/')
   await page.locator('.time-bar').getByRole('combobox').selectOption({ label: '1 d' })
@@ -105,8 +132,12 @@ async function timeBar(page, open) {
   })
   const [answers, rows] = [trace.spans('moved', 'answered'), trace.spans('moved', 'filled')]
   return {
-    answerP95Ms: beside(percentile(answers, 0.95), 100), allRowsP95Ms: beside(percentile(rows, 0.95), 100), allRowsMedianMs: percentile(rows, 0.5),
-    heapMegabytes: beside(percentile(heaps, 1), 200), longestTaskMs: trace.longestTaskMs, ...keys(trace),
+    answerP95Ms: beside(percentile(answers, 0.95), 100),
+    allRowsP95Ms: beside(percentile(rows, 0.95), 100),
+    allRowsMedianMs: percentile(rows, 0.5),
+    heapMegabytes: beside(percentile(heaps, 1), 200),
+    longestTaskMs: trace.longestTaskMs,
+    ...keys(trace),
   }
 }
 

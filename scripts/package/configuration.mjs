@@ -13,15 +13,25 @@ export const TARGETS = {
 
 const linux = (name) => inRoot('resources', 'linux', name)
 
-/** Runs before signing. Takes out the launchers that start any folder as an app, and the update address that the registry copy came with. */
+/**
+ * Runs before signing. Takes out the launchers that start any folder as an app, and the update address that the
+ * registry copy came with.
+ */
 async function afterPack({ appOutDir, packager }) {
-  for (const name of ['app', 'default_app.asar', 'app-update.yml']) rmSync(path.join(packager.getResourcesDir(appOutDir), name), { recursive: true, force: true })
-  await setFuses(path.join(appOutDir, { linux: 'quorate', darwin: 'Quorate.app', win32: 'Quorate.exe' }[process.platform]))
+  for (const name of ['app', 'default_app.asar', 'app-update.yml'])
+    rmSync(path.join(packager.getResourcesDir(appOutDir), name), { recursive: true, force: true })
+  await setFuses(
+    path.join(appOutDir, { linux: 'quorate', darwin: 'Quorate.app', win32: 'Quorate.exe' }[process.platform]),
+  )
 }
 
 /** @param staged the folder that stage.mjs has filled */
 export function configuration({ electron, staged, output, isFast }) {
-  const installed = { afterInstall: linux('after-install'), afterRemove: linux('after-remove'), appArmorProfile: linux('apparmor-profile') }
+  const installed = {
+    afterInstall: linux('after-install'),
+    afterRemove: linux('after-remove'),
+    appArmorProfile: linux('apparmor-profile'),
+  }
   const usr = `${path.join(staged, 'usr')}/=/usr`
   const icon = inRoot('resources', 'icons', '512x512.png')
   return {
@@ -36,12 +46,25 @@ export function configuration({ electron, staged, output, isFast }) {
     afterPack,
     protocols: [{ name: 'Quorate', schemes: ['quorate'] }],
     linux: {
-      executableName: 'quorate', icon: inRoot('resources', 'icons'), category: 'System;Monitor', synopsis: 'console for replicated systems', syncDesktopName: true,
-      desktop: { entry: { GenericName: 'Cluster console', 'GenericName[zh_CN]': '集群控制台', Keywords: 'cluster;quorum;replication;raft;etcd;' } },
+      executableName: 'quorate',
+      icon: inRoot('resources', 'icons'),
+      category: 'System;Monitor',
+      synopsis: 'console for replicated systems',
+      syncDesktopName: true,
+      desktop: {
+        entry: {
+          GenericName: 'Cluster console',
+          'GenericName[zh_CN]': '集群控制台',
+          Keywords: 'cluster;quorum;replication;raft;etcd;',
+        },
+      },
       extraFiles: [{ from: linux('quorate'), to: 'bin/quorate' }],
     },
     deb: {
-      ...installed, packageCategory: 'admin', compression: isFast ? 'gz' : 'xz', fpm: [...(isFast ? ['--deb-compression-level', '0'] : []), usr],
+      ...installed,
+      packageCategory: 'admin',
+      compression: isFast ? 'gz' : 'xz',
+      fpm: [...(isFast ? ['--deb-compression-level', '0'] : []), usr],
       depends: ['libgtk-3-0t64 | libgtk-3-0', 'libnss3', 'libasound2t64 | libasound2', 'libgbm1'],
       recommends: ['libnotify4', 'libsecret-1-0', 'xdg-utils', 'openssh-client'],
     },

@@ -7,11 +7,21 @@ const escaped = (text) => text.replaceAll('\\', '\\e').replaceAll('-', '\\-')
 
 /** Returns the paragraph under a heading of the help. A line with two columns becomes a term and its text. */
 function section(help, heading) {
-  const lines = help.split(`\n${heading}:\n`)[1].split('\n\n')[0].replace(/\n {3,}/g, ' ').trim().split('\n')
-  return lines.map((line) => escaped(line.trim()).split(/ {2,}/)).map(([term, text]) => (text === undefined ? `.PP\n${term}` : `.TP\n.B ${term}\n${text}`)).join('\n')
+  const lines = help
+    .split(`\n${heading}:\n`)[1]
+    .split('\n\n')[0]
+    .replace(/\n {3,}/g, ' ')
+    .trim()
+    .split('\n')
+  return lines
+    .map((line) => escaped(line.trim()).split(/ {2,}/))
+    .map(([term, text]) => (text === undefined ? `.PP\n${term}` : `.TP\n.B ${term}\n${text}`))
+    .join('\n')
 }
 
 export function manPage(version) {
   const help = execFileSync(process.execPath, [inRoot('out', 'main', 'cli.js'), '--help'], { encoding: 'utf8' })
-  return readFileSync(inRoot('resources', 'linux', 'quorate.1'), 'utf8').replace('@version@', version).replace(/^@(.+)@$/gm, (_, heading) => section(help, heading))
+  return readFileSync(inRoot('resources', 'linux', 'quorate.1'), 'utf8')
+    .replace('@version@', version)
+    .replace(/^@(.+)@$/gm, (_, heading) => section(help, heading))
 }

@@ -11,10 +11,15 @@ export function readOf(pid, name) {
 }
 
 /** Returns those that run. `id` stays unique where a pid is given away again. */
-export const processes = () => readdirSync('/proc').filter((name) => /^\d+$/.test(name)).flatMap((pid) => {
-  const [state, parent, ...fields] = readOf(pid, 'stat').split(') ').at(-1).split(' ')
-  return state === '' || state === 'Z' ? [] : [{ pid: Number(pid), id: `${pid}@${fields[17]}`, parent: Number(parent), command: readOf(pid, 'cmdline') }]
-})
+export const processes = () =>
+  readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap((pid) => {
+      const [state, parent, ...fields] = readOf(pid, 'stat').split(') ').at(-1).split(' ')
+      return state === '' || state === 'Z'
+        ? []
+        : [{ pid: Number(pid), id: `${pid}@${fields[17]}`, parent: Number(parent), command: readOf(pid, 'cmdline') }]
+    })
 
 /** Returns a process and all that descend from it. */
 export function familyOf(pid) {

@@ -15,13 +15,17 @@ const LICENCES = 'licences.md'
 const LIBRARY_SHARE_MIN = 0.75
 
 /**
- * Libraries try to load faster native parts, and would look for them outside of the package. mysql2 also brings Amazon's certificates and tables of
- * East Asian encodings, 600 KB that are loaded only on requests that Quorate never makes.
+ * Libraries try to load faster native parts, and would look for them outside of the package. mysql2 also brings
+ * Amazon's certificates and tables of East Asian encodings, 600 KB that are loaded only on requests that Quorate never
+ * makes.
  */
 const withoutAddons = {
   name: 'quorate:without-addons',
   enforce: 'pre',
-  resolveId: { filter: { id: /^(cpu-features|bufferutil|utf-8-validate|aws-ssl-profiles)$|\.node$|^\.\/tables\/[\w-]+\.json$/ }, handler: (id) => `\0absent:${path.basename(id)}.cjs` },
+  resolveId: {
+    filter: { id: /^(cpu-features|bufferutil|utf-8-validate|aws-ssl-profiles)$|\.node$|^\.\/tables\/[\w-]+\.json$/ },
+    handler: (id) => `\0absent:${path.basename(id)}.cjs`,
+  },
   load: { filter: { id: /absent:/ }, handler: () => 'module.exports = null; throw new Error("Not in this package.")' },
 }
 
@@ -32,28 +36,59 @@ const withoutErrorNames = {
   load: { filter: { id: /mysql2\/lib\/constants\/errors\.js$/ }, handler: () => 'module.exports = {}' },
 }
 
-/** In a chunk that is nearly all library, functions lose their names too. Classes keep theirs: libraries name their errors by them. */
+/**
+ * In a chunk that is nearly all library, functions lose their names too. Classes keep theirs: libraries name their
+ * errors by them.
+ */
 const shorterLibraries = {
   name: 'quorate:shorter-libraries',
   renderChunk(code, { fileName, modules }) {
-    const libraryCharacters = Object.entries(modules).reduce((sum, [id, { renderedLength }]) => sum + (id.includes('node_modules') ? renderedLength : 0), 0)
-    return libraryCharacters < LIBRARY_SHARE_MIN * code.length ? null : minifySync(fileName, code, { module: true, mangle: { keepNames: { class: true, function: false } }, compress: false }).code
+    const libraryCharacters = Object.entries(modules).reduce(
+      (sum, [id, { renderedLength }]) => sum + (id.includes('node_modules') ? renderedLength : 0),
+      0,
+    )
+    return libraryCharacters < LIBRARY_SHARE_MIN * code.length
+      ? null
+      : minifySync(fileName, code, {
+          module: true,
+          mangle: { keepNames: { class: true, function: false } },
+          compress: false,
+        }).code
   },
 }
 
-/** Bundles the libraries in, so that only code that can run is packed. Our functions and classes keep their names, for stack traces. */
-const bundle = (names, outDir) => build({
-  root: inRoot(), configFile: false, logLevel: 'error', publicDir: false, plugins: [withoutAddons, withoutErrorNames, shorterLibraries],
-  ssr: { noExternal: true, external: ['electron'] },
-  define: { __dirname: 'import.meta.dirname' },
-  build: {
-    ssr: true, outDir, emptyOutDir: false, target: 'node20.18', reportCompressedSize: false, license: names.length > 1 && { fileName: LICENCES },
-    rolldownOptions: {
-      input: Object.fromEntries(names.map((name) => [name, inRoot('out', 'main', `${name}.js`)])),
-      output: { format: 'es', entryFileNames: '[name].js', chunkFileNames: 'chunks/[name].js', comments: false, minify: { mangle: { keepNames: true }, compress: { keepNames: { function: true, class: true } } } },
+/**
+ * Bundles the libraries in, so that only code that can run is packed. Our functions and classes keep their names, for
+ * stack traces.
+ */
+const bundle = (names, outDir) =>
+  build({
+    root: inRoot(),
+    configFile: false,
+    logLevel: 'error',
+    publicDir: false,
+    plugins: [withoutAddons, withoutErrorNames, shorterLibraries],
+    ssr: { noExternal: true, external: ['electron'] },
+    define: { __dirname: 'import.meta.dirname' },
+    build: {
+      ssr: true,
+      outDir,
+      emptyOutDir: false,
+      target: 'node20.18',
+      reportCompressedSize: false,
+      license: names.length > 1 && { fileName: LICENCES },
+      rolldownOptions: {
+        input: Object.fromEntries(names.map((name) => [name, inRoot('out', 'main', `${name}.js`)])),
+        output: {
+          format: 'es',
+          entryFileNames: '[name].js',
+          chunkFileNames: 'chunks/[name].js',
+          comments: false,
+          minify: { mangle: { keepNames: true }, compress: { keepNames: { function: true, class: true } } },
+        },
+      },
     },
-  },
-})
+  })
 
 function put(file, content) {
   mkdirSync(path.dirname(file), { recursive: true })
@@ -70,13 +105,24 @@ function take(file) {
 export async function stage(folder, electron) {
   const at = (name) => path.join(folder, name)
   for (const names of [SHARING_CHUNKS, ...SINGLE_FILES.map((name) => [name])]) await bundle(names, at('app/out/main'))
-  for (const part of ['out/preload', 'out/renderer', 'resources/icons/256x256.png']) cpSync(inRoot(part), at(`app/${part}`), { recursive: true })
+  for (const part of ['out/preload', 'out/renderer', 'resources/icons/256x256.png'])
+    cpSync(inRoot(part), at(`app/${part}`), { recursive: true })
   const { name, productName, desktopName, version, description, author, homepage = '', license, type, main } = manifest
-  put(at('app/package.json'), JSON.stringify({ name, productName, desktopName, version, description, author, homepage, license, type, main }))
+  put(
+    at('app/package.json'),
+    JSON.stringify({ name, productName, desktopName, version, description, author, homepage, license, type, main }),
+  )
 
-  const licences = [readFileSync(inRoot('LICENSE'), 'utf8'), ...['main', 'renderer'].map((part) => take(at(`app/out/${part}/${LICENCES}`)))].join('\n')
+  const licences = [
+    readFileSync(inRoot('LICENSE'), 'utf8'),
+    ...['main', 'renderer'].map((part) => take(at(`app/out/${part}/${LICENCES}`))),
+  ].join('\n')
   put(at(`beside/${LICENCES}`), licences)
-  cpSync(electron.sqliteBinding ?? inRoot('node_modules', 'better-sqlite3', 'prebuilds', `${process.platform}-${process.arch}.node`), at('beside/better_sqlite3.node'))
+  cpSync(
+    electron.sqliteBinding ??
+      inRoot('node_modules', 'better-sqlite3', 'prebuilds', `${process.platform}-${process.arch}.node`),
+    at('beside/better_sqlite3.node'),
+  )
   cpSync(inRoot('resources', 'grafana-dashboard.json'), at('beside/grafana-dashboard.json'))
   if (process.platform !== 'linux') return
 

@@ -1,4 +1,5 @@
-// The package as a user gets it, for its test and for the benchmark of the start: built, installed, run by an ordinary user, removed.
+// The package as a user gets it, for its test and for the benchmark of the start: built, installed, run by an ordinary
+// user, removed.
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
@@ -11,14 +12,23 @@ import { run } from '../setup/run.mjs'
 
 const NOBODY = { uid: 65_534, gid: 65_534 }
 const SYSTEM = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' }
-const TRACES = ['/opt/Quorate', '/usr/bin/quorate', '/usr/share/applications/quorate.desktop', '/etc/apparmor.d/quorate']
+const TRACES = [
+  '/opt/Quorate',
+  '/usr/bin/quorate',
+  '/usr/share/applications/quorate.desktop',
+  '/etc/apparmor.d/quorate',
+]
 /** What dpkg says where the machine is at fault and not the package. */
 const CANNOT_INSTALL = /\block(ed)?\b|Read-only file system|requires (superuser|read\/write)/
-/** Removes the package once its input closes, as it does however this process ends. Another dpkg may hold the lock for a while. */
+/**
+ * Removes the package once its input closes, as it does however this process ends. Another dpkg may hold the lock for a
+ * while.
+ */
 const REMOVE = 'read -r _; for _ in $(seq 60); do dpkg --purge quorate && break; sleep 1; done'
 
 export const isInstalled = () =>
-  TRACES.some((file) => lstatSync(file, { throwIfNoEntry: false })) || /^.[^n]/.test(spawnSync('dpkg-query', ['-Wf', '${db:Status-Abbrev}', 'quorate'], { encoding: 'utf8' }).stdout)
+  TRACES.some((file) => lstatSync(file, { throwIfNoEntry: false })) ||
+  /^.[^n]/.test(spawnSync('dpkg-query', ['-Wf', '${db:Status-Abbrev}', 'quorate'], { encoding: 'utf8' }).stdout)
 
 /** `whyNot` is null if the package was installed. */
 async function install(deb) {
@@ -26,7 +36,11 @@ async function install(deb) {
   if (isInstalled()) return not('a Quorate is installed already')
   if (!isRoot()) return not('only root installs packages')
   // dpkg takes an empty /opt away with its last package.
-  const remover = spawn('sh', ['-c', existsSync('/opt') ? `${REMOVE}; mkdir -pm 755 /opt` : REMOVE], { env: SYSTEM, detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
+  const remover = spawn('sh', ['-c', existsSync('/opt') ? `${REMOVE}; mkdir -pm 755 /opt` : REMOVE], {
+    env: SYSTEM,
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  })
   const removed = once(remover, 'exit')
   const remove = async () => void (remover.stdin.destroy(), await removed)
   const { code, text } = await run('dpkg', ['--force-unsafe-io', '--install', deb], { env: SYSTEM })
@@ -46,7 +60,10 @@ function follow(file, args, options) {
   return { child, said, ended: once(child, 'close').then(([code, signal]) => ({ code: code ?? signal, ...said })) }
 }
 
-/** Never touches a Quorate that is installed. Where this one cannot be, the files of the .deb are unpacked, and `whyNot` tells why. */
+/**
+ * Never touches a Quorate that is installed. Where this one cannot be, the files of the .deb are unpacked, and `whyNot`
+ * tells why.
+ */
 export async function openTrial() {
   // Root's own temporary folder may be closed to others.
   const folder = mkdtempSync(path.join(isRoot() ? '/tmp' : os.tmpdir(), 'quorate-trial-'))
@@ -55,7 +72,10 @@ export async function openTrial() {
   chmodSync(folder, 0o755)
   const built = await run(process.execPath, [inRoot('scripts', 'package.mjs'), 'deb', '--fast', '--output', folder])
   if (built.code !== 0) throw new Error(`The package was not built:\n${built.text}`)
-  const deb = path.join(folder, readdirSync(folder).find((name) => name.endsWith('.deb')))
+  const deb = path.join(
+    folder,
+    readdirSync(folder).find((name) => name.endsWith('.deb')),
+  )
   /** @type {Awaited<ReturnType<typeof install>>} */
   const { whyNot, remove } = await withLock('install', () => install(deb))
   const root = whyNot === null ? '/' : path.join(folder, 'root')
@@ -64,12 +84,25 @@ export async function openTrial() {
   const [home, app, user] = [path.join(folder, 'home'), path.join(root, 'opt/Quorate'), isRoot() ? NOBODY : {}]
   mkdirSync(home)
   if (isRoot()) chownSync(home, NOBODY.uid, NOBODY.gid)
-  const environment = { HOME: home, TMPDIR: home, LANG: 'C.UTF-8', PATH: whyNot === null ? SYSTEM.PATH : `${app}/bin:${SYSTEM.PATH}` }
+  const environment = {
+    HOME: home,
+    TMPDIR: home,
+    LANG: 'C.UTF-8',
+    PATH: whyNot === null ? SYSTEM.PATH : `${app}/bin:${SYSTEM.PATH}`,
+  }
   const started = []
   return {
-    folder, deb, root, app, home, whyNot, remove,
+    folder,
+    deb,
+    root,
+    app,
+    home,
+    whyNot,
+    remove,
     /** By namespaces of the user, or by those of the setuid helper. Some containers allow neither. */
-    hasSandbox: spawnSync('unshare', ['-Ur', 'true'], { ...user, cwd: '/', env: SYSTEM }).status === 0 || (whyNot === null && spawnSync('unshare', ['-pnf', 'true']).status === 0),
+    hasSandbox:
+      spawnSync('unshare', ['-Ur', 'true'], { ...user, cwd: '/', env: SYSTEM }).status === 0 ||
+      (whyNot === null && spawnSync('unshare', ['-pnf', 'true']).status === 0),
     /** Starts `quorate` from the PATH, as the ordinary user unless `asCaller`. */
     start(args, { env = {}, file = 'quorate', asCaller = false } = {}) {
       const running = follow(file, args, { ...(asCaller ? {} : user), cwd: home, env: { ...environment, ...env } })

@@ -17,7 +17,9 @@ function installedMatches() {
   if (!existsSync(hidden)) return false
   const wanted = JSON.parse(readFileSync(lockfile, 'utf8')).packages
   const found = JSON.parse(readFileSync(hidden, 'utf8')).packages
-  return Object.entries(wanted).every(([name, entry]) => name === '' || entry.optional === true || found[name]?.version === entry.version)
+  return Object.entries(wanted).every(
+    ([name, entry]) => name === '' || entry.optional === true || found[name]?.version === entry.version,
+  )
 }
 
 function upToDate() {
@@ -31,10 +33,15 @@ function upToDate() {
 async function install() {
   if (upToDate()) return
   const args = ['ci', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
-  const result = await withProgress('Installing dependencies from the lockfile', () => run('npm', args, { cwd: inRoot() }))
+  const result = await withProgress('Installing dependencies from the lockfile', () =>
+    run('npm', args, { cwd: inRoot() }),
+  )
   if (result.code !== 0) {
     console.error(result.text)
-    throw new SetupFailure('npm could not install the dependencies.', 'check that the npm registry can be reached (npm ping), then run the command again.')
+    throw new SetupFailure(
+      'npm could not install the dependencies.',
+      'check that the npm registry can be reached (npm ping), then run the command again.',
+    )
   }
   writeFileSync(stamp, hashOf(lockfile))
 }

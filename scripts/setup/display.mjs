@@ -7,10 +7,28 @@ const SCREEN = '1600x1000x24'
 
 /** @param prefix a command that runs what follows as another user, or nothing */
 export async function startDisplay(prefix = []) {
-  const [command, ...args] = [...prefix, 'Xvfb', '-displayfd', '3', '-screen', '0', SCREEN, '-nolisten', 'tcp', '-ac', '-noreset']
+  const [command, ...args] = [
+    ...prefix,
+    'Xvfb',
+    '-displayfd',
+    '3',
+    '-screen',
+    '0',
+    SCREEN,
+    '-nolisten',
+    'tcp',
+    '-ac',
+    '-noreset',
+  ]
   const child = spawn(command, args, { stdio: ['ignore', 'ignore', 'ignore', 'pipe'] })
   const number = await new Promise((resolve, reject) => {
-    const failed = (why) => reject(new SetupFailure(`Xvfb did not start: ${why}.`, 'install xvfb (on Debian and Ubuntu: sudo apt-get install xvfb) and run the command again.'))
+    const failed = (why) =>
+      reject(
+        new SetupFailure(
+          `Xvfb did not start: ${why}.`,
+          'install xvfb (on Debian and Ubuntu: sudo apt-get install xvfb) and run the command again.',
+        ),
+      )
     const timer = setTimeout(() => failed('it stayed silent'), START_TIMEOUT_MS)
     let text = ''
     child.on('error', (error) => failed(error.message))

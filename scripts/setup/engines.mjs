@@ -8,10 +8,19 @@ import { say, withProgress } from './say.mjs'
 
 const INSTALL_TIMEOUT_MS = 900_000
 
-export const CURRENT_VERSIONS = { postgresql: '18.6', 'redis-server': '8.8.0', 'valkey-server': '9.1.0', 'rabbitmq-server': '4.2.5' }
+export const CURRENT_VERSIONS = {
+  postgresql: '18.6',
+  'redis-server': '8.8.0',
+  'valkey-server': '9.1.0',
+  'rabbitmq-server': '4.2.5',
+}
 
 /** Tests that run as root start some servers as other users, who cannot enter root's cache. */
-const prefixOf = (name) => path.join(process.getuid?.() === 0 ? '/opt/quorate-engines' : path.join(cacheDirectory(), 'engines'), `${name}-${CURRENT_VERSIONS[name]}`)
+const prefixOf = (name) =>
+  path.join(
+    process.getuid?.() === 0 ? '/opt/quorate-engines' : path.join(cacheDirectory(), 'engines'),
+    `${name}-${CURRENT_VERSIONS[name]}`,
+  )
 
 /** The folder of a package's programs; null if it is not installed. */
 export function currentPrograms(name) {
@@ -22,10 +31,15 @@ export function currentPrograms(name) {
 /** Installs what is missing. Without micromamba it says so, and the tests take Debian's versions. */
 export async function ensureCurrentEngines() {
   const missing = Object.keys(CURRENT_VERSIONS).filter((name) => currentPrograms(name) === null)
-  if (missing.length > 0 && findCommand('micromamba') === undefined) return say.note(`micromamba is missing, so the current ${missing.join(', ')} cannot be tested.`)
+  if (missing.length > 0 && findCommand('micromamba') === undefined)
+    return say.note(`micromamba is missing, so the current ${missing.join(', ')} cannot be tested.`)
   for (const name of missing) {
     const spec = `${name}=${CURRENT_VERSIONS[name]}`
-    const { code, text } = await withProgress(`Installing ${spec} from conda-forge`, () => run('micromamba', ['create', '-q', '-y', '-p', prefixOf(name), '-c', 'conda-forge', spec], { timeoutMs: INSTALL_TIMEOUT_MS }))
+    const { code, text } = await withProgress(`Installing ${spec} from conda-forge`, () =>
+      run('micromamba', ['create', '-q', '-y', '-p', prefixOf(name), '-c', 'conda-forge', spec], {
+        timeoutMs: INSTALL_TIMEOUT_MS,
+      }),
+    )
     if (code !== 0) say.note(`${spec} was not installed: ${text.trim().split('\n').at(-1)}`)
   }
 }

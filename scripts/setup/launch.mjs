@@ -6,9 +6,9 @@ const STOP_GRACE_MS = 8_000
 const PARENT_POLL_MS = 1_000
 
 /**
- * Resolves with the exit code; a signal counts as 128 plus its number, as shells have it. An app that was stopped as it was asked to
- * ends well; with `isCommand` that too counts as the signal, since a command that did not finish has no answer. `isPatient`: every signal is
- * passed on as it is, and however long the program takes to end, it is waited for.
+ * Resolves with the exit code; a signal counts as 128 plus its number, as shells have it. An app that was stopped as it
+ * was asked to ends well; with `isCommand` that too counts as the signal, since a command that did not finish has no
+ * answer. `isPatient`: every signal is passed on as it is, and however long the program takes to end, it is waited for.
  */
 export function runInForeground(command, args, { cwd, env = process.env, isCommand = false, isPatient = false } = {}) {
   return new Promise((resolve) => {

@@ -59,11 +59,13 @@ export function findCommand(name) {
 async function missingOf(needs) {
   const libraries = needs.some(({ kind }) => kind === 'library') ? (await run('/sbin/ldconfig', ['-p'])).text : ''
   const hasFont = async () => (await run('fc-list', [':lang=zh'])).text.includes(':')
-  const present = await Promise.all(needs.map((need) => {
-    if (need.kind === 'command') return findCommand(need.name) !== undefined
-    if (need.kind === 'library') return libraries.includes(need.name)
-    return hasFont()
-  }))
+  const present = await Promise.all(
+    needs.map((need) => {
+      if (need.kind === 'command') return findCommand(need.name) !== undefined
+      if (need.kind === 'library') return libraries.includes(need.name)
+      return hasFont()
+    }),
+  )
   return needs.filter((_, i) => !present[i])
 }
 
@@ -77,7 +79,10 @@ async function packageFor({ debian }) {
 }
 
 const apt = (args) =>
-  run('apt-get', ['-q', '-o', 'DPkg::Lock::Timeout=120', ...args], { env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' }, timeoutMs: APT_TIMEOUT_MS })
+  run('apt-get', ['-q', '-o', 'DPkg::Lock::Timeout=120', ...args], {
+    env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' },
+    timeoutMs: APT_TIMEOUT_MS,
+  })
 
 async function installWithApt(missing) {
   // A package that brings a server would start it; here only the programs are wanted.
@@ -86,7 +91,9 @@ async function installWithApt(missing) {
   try {
     await apt(['update'])
     const names = await Promise.all(missing.map(packageFor))
-    return await withProgress(`Installing Debian packages: ${names.join(' ')}`, () => apt(['install', '-y', '--no-install-recommends', ...names]))
+    return await withProgress(`Installing Debian packages: ${names.join(' ')}`, () =>
+      apt(['install', '-y', '--no-install-recommends', ...names]),
+    )
   } finally {
     if (ownPolicy) rmSync(POLICY_FILE, { force: true })
   }
@@ -111,13 +118,18 @@ const cureFor = (missing) => {
 export async function requireNeeds(needs, purpose) {
   if (process.platform !== 'linux') return
   const missing = await provide(needs)
-  if (missing.length > 0) throw new SetupFailure(`${purpose} needs ${missing.map(({ name }) => name).join(', ')}, which this system does not have.`, cureFor(missing))
+  if (missing.length > 0)
+    throw new SetupFailure(
+      `${purpose} needs ${missing.map(({ name }) => name).join(', ')}, which this system does not have.`,
+      cureFor(missing),
+    )
 }
 
 /** Says what is missing and goes on; returns the names of what is missing. */
 export async function wishFor(needs, purpose) {
   if (process.platform !== 'linux') return []
   const missing = await provide(needs)
-  if (missing.length > 0) say.note(`${purpose}: missing ${missing.map(({ name }) => name).join(', ')}. To have it, ${cureFor(missing)}`)
+  if (missing.length > 0)
+    say.note(`${purpose}: missing ${missing.map(({ name }) => name).join(', ')}. To have it, ${cureFor(missing)}`)
   return missing.map(({ name }) => name)
 }

@@ -12,7 +12,8 @@ function cacheCandidates() {
   const user = process.getuid?.() ?? os.userInfo().username
   const temporary = path.join(os.tmpdir(), `quorate-cache-${user}`)
   if (process.platform === 'darwin') return [...named, path.join(home, 'Library/Caches/quorate'), temporary]
-  if (process.platform === 'win32') return [...named, path.join(process.env.LOCALAPPDATA ?? home, 'quorate', 'Cache'), temporary]
+  if (process.platform === 'win32')
+    return [...named, path.join(process.env.LOCALAPPDATA ?? home, 'quorate', 'Cache'), temporary]
   return [...named, path.join(process.env.XDG_CACHE_HOME || path.join(home, '.cache'), 'quorate'), temporary]
 }
 

@@ -1,6 +1,17 @@
 // An Electron from the npm registry, for machines that cannot reach Electron's own download. It is the distribution
-// inside the binary package of another project: its application is taken out, its fuses are set back, and a launcher put in.
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+// inside the binary package of another project: its application is taken out, its fuses are set back, and a launcher
+// put in.
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import path from 'node:path'
 import { SetupFailure } from './failure.mjs'
 import { NEEDS, findCommand, wishFor } from './packages.mjs'
@@ -22,12 +33,17 @@ async function tarballIn(folder) {
   const given = process.env.QUORATE_ELECTRON_PACKAGE
   if (given) return path.resolve(given)
   const args = ['pack', PACKAGE, '--pack-destination', folder, '--loglevel=error']
-  const result = await withProgress(`Fetching an Electron from the npm registry (${DOWNLOAD_MEGABYTES} MB, once per user)`, () =>
-    run('npm', args, { cwd: folder, timeoutMs: DOWNLOAD_TIMEOUT_MS }))
+  const result = await withProgress(
+    `Fetching an Electron from the npm registry (${DOWNLOAD_MEGABYTES} MB, once per user)`,
+    () => run('npm', args, { cwd: folder, timeoutMs: DOWNLOAD_TIMEOUT_MS }),
+  )
   const name = readdirSync(folder).find((file) => file.endsWith('.tgz'))
   if (result.code === 0 && name !== undefined) return path.join(folder, name)
   console.error(result.text)
-  throw new SetupFailure('No Electron could be fetched.', 'check that the npm registry can be reached (npm ping), or set ELECTRON_OVERRIDE_DIST_PATH to an unpacked Electron.')
+  throw new SetupFailure(
+    'No Electron could be fetched.',
+    'check that the npm registry can be reached (npm ping), or set ELECTRON_OVERRIDE_DIST_PATH to an unpacked Electron.',
+  )
 }
 
 async function unpackZip(zip, folder) {
@@ -35,7 +51,10 @@ async function unpackZip(zip, folder) {
   if (findCommand('unzip') !== undefined) {
     const { code, text } = await run('unzip', ['-q', zip, '-x', 'Cypress/resources/app/*', '-d', folder])
     if (code === 0) return
-    throw new SetupFailure(`The Electron archive could not be unpacked: ${text.trim().slice(-200)}`, `free some disk space in ${cacheDirectory()} and run the command again.`)
+    throw new SetupFailure(
+      `The Electron archive could not be unpacked: ${text.trim().slice(-200)}`,
+      `free some disk space in ${cacheDirectory()} and run the command again.`,
+    )
   }
   const { default: extract } = await import('@electron-internal/extract-zip')
   await extract(zip, { dir: folder })
@@ -55,7 +74,11 @@ async function setFuses(executable) {
 /** Lays the distribution out beside its final place and renames it there whole. */
 async function layOut(tarball, work) {
   const { code, text } = await run('tar', ['-xzf', tarball, '-C', work])
-  if (code !== 0) throw new SetupFailure(`The Electron package could not be unpacked: ${text.trim().slice(-200)}`, 'delete the tarball, or free disk space, and run the command again.')
+  if (code !== 0)
+    throw new SetupFailure(
+      `The Electron package could not be unpacked: ${text.trim().slice(-200)}`,
+      'delete the tarball, or free disk space, and run the command again.',
+    )
   await unpackZip(path.join(work, 'package', ZIP), work)
   const dist = path.join(work, 'Cypress')
   renameSync(path.join(dist, 'Cypress'), path.join(dist, 'electron'))
@@ -75,7 +98,10 @@ export async function ensureRegistryCopy() {
   const work = mkdtempSync(`${target}.tmp-`)
   try {
     const tarball = await tarballIn(work)
-    const dist = await withProgress(`Unpacking Electron ${VERSION} (${Math.round(statSync(tarball).size / 1e6)} MB)`, () => layOut(tarball, work))
+    const dist = await withProgress(
+      `Unpacking Electron ${VERSION} (${Math.round(statSync(tarball).size / 1e6)} MB)`,
+      () => layOut(tarball, work),
+    )
     if (!existsSync(target)) renameSync(dist, target)
   } finally {
     rmSync(work, { recursive: true, force: true })

@@ -10,14 +10,20 @@ const NICEST = 19
 /** Linux takes one such change in 100 ms from users other than root. */
 const GROUP_NICE = { triesMax: 50, retryMs: 150 }
 
-/** Linux shares the processor among sessions first, and each node of a cluster is one: a program only yields to them if its whole session does. */
+/**
+ * Linux shares the processor among sessions first, and each node of a cluster is one: a program only yields to them if
+ * its whole session does.
+ */
 function yieldAsSession(pid, triesLeft = GROUP_NICE.triesMax) {
   writeFile(`/proc/${pid}/autogroup`, String(NICEST), (error) => {
     if (error?.code === 'EAGAIN' && triesLeft > 0) setTimeout(yieldAsSession, GROUP_NICE.retryMs, pid, triesLeft - 1)
   })
 }
 
-/** Ctrl-C does not reach a session of its own. This ends it once its standard input closes, as it does however this process ends. */
+/**
+ * Ctrl-C does not reach a session of its own. This ends it once its standard input closes, as it does however this
+ * process ends.
+ */
 const WITH_PARENT = 'exec 3<&0; (read -r _ <&3; kill 0) >/dev/null 2>&1 & exec "$@" </dev/null 3<&-'
 
 /** Never rejects: a program that cannot be started ends with code 127. `nice`: as for nice(1). */
@@ -25,7 +31,8 @@ export function run(command, args, { cwd, env = process.env, timeoutMs, onText, 
   return new Promise((resolve) => {
     const isOwnSession = nice === NICEST && existsSync('/proc/self/autogroup')
     // npm is a script with an extension on Windows, which only a shell finds.
-    const child = isOwnSession ? spawn('sh', ['-c', WITH_PARENT, 'sh', command, ...args], { cwd, env, detached: true })
+    const child = isOwnSession
+      ? spawn('sh', ['-c', WITH_PARENT, 'sh', command, ...args], { cwd, env, detached: true })
       : spawn(command, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'], shell: isWindows && command === 'npm' })
     if (isOwnSession) yieldAsSession(child.pid)
     if (nice !== undefined && nice > os.getPriority() && child.pid !== undefined) os.setPriority(child.pid, nice)
@@ -35,7 +42,8 @@ export function run(command, args, { cwd, env = process.env, timeoutMs, onText, 
       text = (text + chunk).slice(-KEPT_BYTES_MAX)
       onText?.(String(chunk))
     }
-    const timer = timeoutMs === undefined ? undefined : setTimeout(() => ((timedOut = true), child.kill('SIGKILL')), timeoutMs)
+    const timer =
+      timeoutMs === undefined ? undefined : setTimeout(() => ((timedOut = true), child.kill('SIGKILL')), timeoutMs)
     child.stdout.on('data', take)
     child.stderr.on('data', take)
     child.on('error', (error) => (clearTimeout(timer), resolve({ code: 127, text: error.message, timedOut })))

@@ -18,7 +18,8 @@ export const prepareTests = () => wishFor(NEEDS.tests, 'Some tests will be skipp
 
 /** Says so where the package cannot be tested. */
 export function canTestPackage(missing, electron) {
-  const can = process.platform === 'linux' && electron !== null && !missing.includes('dpkg-deb') && !missing.includes('Xvfb')
+  const can =
+    process.platform === 'linux' && electron !== null && !missing.includes('dpkg-deb') && !missing.includes('Xvfb')
   if (!can) say.note('SKIPPED: the test of the package, which needs Linux, Electron, dpkg-deb and Xvfb.')
   return can
 }

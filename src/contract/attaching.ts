@@ -25,18 +25,37 @@ export interface Draft extends Readonly<Partial<Record<TargetField, string>>> {
   readonly ignored?: readonly string[]
 }
 
-/** A password without a user is that of `defaultUser`. A CA that is given is always used: a mode that verifies nothing then verifies the issuer, as in libpq. */
+/**
+ * A password without a user is that of `defaultUser`. A CA that is given is always used: a mode that verifies nothing
+ * then verifies the issuer, as in libpq.
+ */
 export function targetOfDraft(draft: Draft, defaultUser?: string): Target {
   const { ca: given, ...rest } = draft
   // From libpq 16, this word means the system's authorities, and implies full verification.
   if (given === 'system') return targetOfDraft({ ...rest, security: 'full' }, defaultUser)
-  const { engine, endpoints = [], security = 'plain', ca = null, certificate = null, key = null, serverName = null, password, secondPassword, options } = draft
+  const {
+    engine,
+    endpoints = [],
+    security = 'plain',
+    ca = null,
+    certificate = null,
+    key = null,
+    serverName = null,
+    password,
+    secondPassword,
+    options,
+  } = draft
   const user = draft.user ?? ((password ?? secondPassword) === undefined ? undefined : defaultUser)
   const verify = security === 'none' && ca !== null ? 'ca' : security
   return {
-    ...(engine !== undefined && { engine }), endpoints: [...endpoints],
+    ...(engine !== undefined && { engine }),
+    endpoints: [...endpoints],
     tls: verify === 'plain' ? null : { ca, certificate, key, serverName, ...(verify !== 'full' && { verify }) },
-    auth: user === undefined ? null : { user, password: password ?? '', ...(secondPassword !== undefined && { secondPassword }) }, ...(options && { options: { ...options } }),
+    auth:
+      user === undefined
+        ? null
+        : { user, password: password ?? '', ...(secondPassword !== undefined && { secondPassword }) },
+    ...(options && { options: { ...options } }),
     ...(draft.dbUser !== undefined && { dbAuth: { user: draft.dbUser, password: draft.dbPassword ?? '' } }),
   }
 }
@@ -82,15 +101,32 @@ export const THROUGH_HOST_TIMEOUT_MS = 3 * 60_000
 
 const { via, sshConfig, tls } = targetSchema.entries
 const text = v.pipe(v.string(), v.maxLength(PASTED_CHARACTERS_MAX))
-const hostOrEndpoint = v.pipe(v.string(), v.maxLength(300), v.regex(/^(\[[0-9a-fA-F:.%]+\]|[^\s:/@]+)(:\d{1,5})?$/), v.check((each) => Number(/:(\d+)$/.exec(each)?.[1] ?? 0) <= PORT_MAX))
+const hostOrEndpoint = v.pipe(
+  v.string(),
+  v.maxLength(300),
+  v.regex(/^(\[[0-9a-fA-F:.%]+\]|[^\s:/@]+)(:\d{1,5})?$/),
+  v.check((each) => Number(/:(\d+)$/.exec(each)?.[1] ?? 0) <= PORT_MAX),
+)
 
 export const attachingContract = {
   /** Reads an address, a command line, variables or a configuration file. Runs nothing, and connects to nobody. */
   'engines.understand': call<Understood>()(v.object({ text, held }), []),
   /** The endpoints of the members, from the `store` that a text names. */
-  'engines.locate': call<readonly string[]>()(v.object({ text, held, via, sshConfig }), [...REACH_ERRORS], THROUGH_HOST_TIMEOUT_MS),
+  'engines.locate': call<readonly string[]>()(
+    v.object({ text, held, via, sshConfig }),
+    [...REACH_ERRORS],
+    THROUGH_HOST_TIMEOUT_MS,
+  ),
   /** Asks a port which engine it is. Sends no password. */
-  'engines.recognise': call<Recognised>()(v.object({ endpoint: hostOrEndpoint, tls, via, sshConfig }), [...REACH_ERRORS], THROUGH_HOST_TIMEOUT_MS),
+  'engines.recognise': call<Recognised>()(
+    v.object({ endpoint: hostOrEndpoint, tls, via, sshConfig }),
+    [...REACH_ERRORS],
+    THROUGH_HOST_TIMEOUT_MS,
+  ),
   /** What runs on a host, those that answer first. */
-  'engines.survey': call<readonly Finding[]>()(v.object({ via: via.wrapped, sshConfig }), [...REACH_CODES], THROUGH_HOST_TIMEOUT_MS),
+  'engines.survey': call<readonly Finding[]>()(
+    v.object({ via: via.wrapped, sshConfig }),
+    [...REACH_CODES],
+    THROUGH_HOST_TIMEOUT_MS,
+  ),
 } as const

@@ -22,6 +22,10 @@ export const CANARY_TIMEOUT_MS = 30_000
 export const canaryContract = {
   'canary.status': call<CanaryStatus>()(v.object({ clusterId }), ['no-canary']),
   /** Writes once at once, if there is a leader. A login or grant that fails changes nothing. */
-  'canary.start': call<CanaryStatus>()(v.object({ clusterId, auth: v.nullable(loginSchema) }), ['no-canary', 'canary-failed'], CANARY_TIMEOUT_MS),
+  'canary.start': call<CanaryStatus>()(
+    v.object({ clusterId, auth: v.nullable(loginSchema) }),
+    ['no-canary', 'canary-failed'],
+    CANARY_TIMEOUT_MS,
+  ),
   'canary.stop': call<CanaryStatus>()(v.object({ clusterId }), ['no-canary']),
 } as const

@@ -46,7 +46,11 @@ export function viewChanges(before: ClusterView | null, after: ClusterView): rea
   const patch = diff(before, after)
   if (patch === undefined) return []
   const pieces = after.moment.observations.length > CHANGED_MEMBERS_MAX ? piecesOf(patch, CHANGED_MEMBERS_MAX) : [patch]
-  return pieces.map((piece, i) => ({ clusterId: after.moment.clusterId, patch: piece, ...(i < pieces.length - 1 && { isPartial: true }) }))
+  return pieces.map((piece, i) => ({
+    clusterId: after.moment.clusterId,
+    patch: piece,
+    ...(i < pieces.length - 1 && { isPartial: true }),
+  }))
 }
 
 export const clustersContract = {
@@ -54,7 +58,10 @@ export const clustersContract = {
   'clusters.rename': call<null>()(v.object({ clusterId, name: clusterName }), ['name-taken']),
   'clusters.mark': call<null>()(v.object({ clusterId, critical: v.boolean() }), []),
   /** Says by hand with which others a member fails. Null: the zone of its host, if that has one. */
-  'clusters.zone': call<null>()(v.object({ clusterId, nodeId, zone: v.nullable(v.pipe(zoneName, v.regex(/^\P{Cc}*$/u))) }), []),
+  'clusters.zone': call<null>()(
+    v.object({ clusterId, nodeId, zone: v.nullable(v.pipe(zoneName, v.regex(/^\P{Cc}*$/u))) }),
+    [],
+  ),
   /** Null takes it out of its group. */
   'clusters.group': call<null>()(v.object({ clusterId, group: v.nullable(clusterName) }), []),
   /** Clusters in the order given; ids left out keep their order behind. */
@@ -62,6 +69,8 @@ export const clustersContract = {
   /** The cluster as it is now, once. */
   'clusters.view': call<ClusterView>()(v.object({ clusterId }), []),
   'clusters.watch': stream<readonly ClusterInfo[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
-  /** All clusters: first as they are, then what changes. A receiver that missed a change has to open the stream again. */
+  /**
+   * All clusters: first as they are, then what changes. A receiver that missed a change has to open the stream again.
+   */
   'clusters.views': stream<ViewChange>()(v.object({}), { policy: 'drop-oldest', itemsMax: 4_096, inFlightMax: 128 }),
 } as const

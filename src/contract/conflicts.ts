@@ -1,10 +1,18 @@
-/** Writes of one key of which none had seen another, in clusters without a leader. Values pass through the console, and are never recorded. */
+/**
+ * Writes of one key of which none had seen another, in clusters without a leader. Values pass through the console, and
+ * are never recorded.
+ */
 import * as v from 'valibot'
 import { call } from './define'
 import { clusterId, nodeId } from './fields'
 
 /** How many open conflicts are listed at most, and as many settled ones; how much of a value is shown or typed. */
-export const CONFLICT_LIMITS = { listedMax: 100, valueBytesMax: 16 * 1024, keyCharactersMax: 1024, contextCharactersMax: 64 * 1024 } as const
+export const CONFLICT_LIMITS = {
+  listedMax: 100,
+  valueBytesMax: 16 * 1024,
+  keyCharactersMax: 1024,
+  contextCharactersMax: 64 * 1024,
+} as const
 
 export interface VersionView {
   /** Names this write for ever: "n1:412". */
@@ -15,12 +23,20 @@ export interface VersionView {
   readonly clientId: string
   readonly stamp: number
   /** Null if the write deleted the key. A value that is no text is in hexadecimal. `bytes` is the size of the whole. */
-  readonly value: { readonly text: string; readonly isText: boolean; readonly isWhole: boolean; readonly bytes: number } | null
+  readonly value: {
+    readonly text: string
+    readonly isText: boolean
+    readonly isWhole: boolean
+    readonly bytes: number
+  } | null
 }
 
 export interface ConflictView {
   readonly key: string
-  /** `open`: siblings wait for a person. `later-stamp`, `higher-name`: why the last write won. `joined`: a write replaced the siblings. */
+  /**
+   * `open`: siblings wait for a person. `later-stamp`, `higher-name`: why the last write won. `joined`: a write
+   * replaced the siblings.
+   */
   readonly outcome: 'open' | 'later-stamp' | 'higher-name' | 'joined'
   /** When the versions met. */
   readonly sinceMs: number
@@ -59,5 +75,8 @@ const UNASKED = ['protocol-unsupported', 'not-running'] as const
 export const conflictsContract = {
   'conflicts.list': call<ConflictList>()(v.object({ clusterId, prefix: key }), UNASKED),
   'conflicts.siblings': call<Siblings>()(v.object({ clusterId, nodeId, key }), UNASKED),
-  'conflicts.merge': call<null>()(v.object({ clusterId, nodeId, key, context: text(CONFLICT_LIMITS.contextCharactersMax), choice }), [...UNASKED, 'group-refused', 'unknown-outcome']),
+  'conflicts.merge': call<null>()(
+    v.object({ clusterId, nodeId, key, context: text(CONFLICT_LIMITS.contextCharactersMax), choice }),
+    [...UNASKED, 'group-refused', 'unknown-outcome'],
+  ),
 } as const

@@ -1,16 +1,18 @@
 import { HOST_SENTENCES } from './host-sentences'
 
 /**
- * Every sentence that the console service itself says in events and notices, in English, with its parameters in braces: the
- * checklist for catalogues in other languages. What derivations and alerts say is in core/observe. A parameter whose name
- * ends in `Ms` is a duration, to be written as people do.
+ * Every sentence that the console service itself says in events and notices, in English, with its parameters in braces:
+ * the checklist for catalogues in other languages. What derivations and alerts say is in core/observe. A parameter
+ * whose name ends in `Ms` is a duration, to be written as people do.
  */
 export const CONSOLE_SENTENCES = {
   ...HOST_SENTENCES,
   'event.console-started': 'Quorate {version} was started.',
   'event.console-stopped': 'Quorate was stopped.',
-  'event.console-gap-filled': 'This console was away. The hosts had recorded the last {forMs}, which is in the history now.',
-  'event.console-gap-partial': 'This console was away. The hosts had recorded the last {forMs}, but nothing of {names}.',
+  'event.console-gap-filled':
+    'This console was away. The hosts had recorded the last {forMs}, which is in the history now.',
+  'event.console-gap-partial':
+    'This console was away. The hosts had recorded the last {forMs}, but nothing of {names}.',
   'event.console-gap': 'Nothing was observed for {forMs}: the console or its machine was asleep.',
 
   'event.cluster-taken-up': '{cluster} was taken up from {name}, where another console had made it.',
@@ -43,24 +45,30 @@ export const CONSOLE_SENTENCES = {
   'event.members-add-witness': '{name} was added as a witness: it votes and keeps no data.',
   'event.members-remove': '{name} was removed from the members.',
   'event.members-promote': '{name} was made a voter.',
-  'event.members-given-up': 'An operator gave up the acknowledged writes that {name} held and no whole member has, if there were any.',
+  'event.members-given-up':
+    'An operator gave up the acknowledged writes that {name} held and no whole member has, if there were any.',
   'event.members-refill': '{name} starts again with an empty log and is filled from the others.',
-  'event.members-replace': '{name} joins to take the place of {old}: it catches up as a learner, then the two are swapped.',
+  'event.members-replace':
+    '{name} joins to take the place of {old}: it catches up as a learner, then the two are swapped.',
   'event.members-replaced': '{name} took the place of {old}, in one step.',
   'event.members-replace-failed': '{name} did not take the place of {old}: {reason}',
   'event.members-unknown': 'A membership change began, but its outcome is not known: {reason}',
   'event.terms-restarted': 'The terms of the cluster were used up and begin again.',
-  'event.members-recovered': 'The majority was given up, and {name} went on without it. Writes that only {lost} held are lost.',
+  'event.members-recovered':
+    'The majority was given up, and {name} went on without it. Writes that only {lost} held are lost.',
   'event.members-joined': '{name} was added. It gets replicas when the shards are balanced.',
   'event.members-change-failed': 'The change of the members stopped at {name}: {reason}',
   'event.group-recovered': 'Group {group} was forced to go on with {name}. Writes that only {lost} held are lost.',
-  'event.group-given-up': 'Group {group} had no member left. The keys of its {slots} slots are lost, and a new group owns the slots.',
-  'event.configuration-recovered': 'The configuration group was forced to go on with {name}. Locks that only {lost} knew of are lost.',
+  'event.group-given-up':
+    'Group {group} had no member left. The keys of its {slots} slots are lost, and a new group owns the slots.',
+  'event.configuration-recovered':
+    'The configuration group was forced to go on with {name}. Locks that only {lost} knew of are lost.',
   'event.half-done': 'Transaction {transaction} may be half done. Check its keys: {keys}.',
   'event.shards-add': 'Group {group} is being added, with {slots} slots.',
   'event.shards-remove': 'Group {group} is being removed: {slots} slots move to the others.',
   'event.shards-move': 'An operator moves {slots} slots to group {group}.',
-  'event.shards-balance': 'The groups are being balanced. Slots that move: {slots}; groups that get other members: {replicas}.',
+  'event.shards-balance':
+    'The groups are being balanced. Slots that move: {slots}; groups that get other members: {replicas}.',
   'event.shards-continue': 'The last change of the shards goes on. Slots left: {slots}.',
   'event.shards-undo': 'The last change of the shards is being undone. Slots that move back: {slots}.',
   'event.shards-done': 'The change of the shards is done.',
@@ -109,8 +117,10 @@ export const CONSOLE_SENTENCES = {
   'incident.outage.groups': 'Writes stopped in {groups}.',
   'incident.found-leaderless': 'The cluster was found without a leader.',
   'incident.found-leaderless.primary': 'The cluster was found without a primary.',
-  'incident.left-out': '{names} seems cut off: it answers, but does not hear the leader. | {names} seem cut off: they answer, but do not hear the leader.',
-  'incident.left-out.primary': '{names} seems cut off: it answers, but does not hear the primary. | {names} seem cut off: they answer, but do not hear the primary.',
+  'incident.left-out':
+    '{names} seems cut off: it answers, but does not hear the leader. | {names} seem cut off: they answer, but do not hear the leader.',
+  'incident.left-out.primary':
+    '{names} seems cut off: it answers, but does not hear the primary. | {names} seem cut off: they answer, but do not hear the primary.',
   'incident.flaps': 'The connection came and went {count} times.',
   'incident.leaderless': 'Nobody leads.',
   'incident.leaderless.primary': 'No member is primary.',
@@ -134,27 +144,37 @@ export const CONSOLE_SENTENCES = {
   'incident.switchover-overdue': 'A planned switchover did not end in time.',
   'incident.dependent': '{cluster} depends on {store}.',
   'incident.dependent.struck': 'In {cluster}, which depends on {store}: {firstKey}',
-  'incident.loss.bytes': 'The failover lost at least {amount} of log that {name} had written and {leader} lacks, {seenKey}.',
-  'incident.loss.entries': 'The failover lost at least {count} transaction that {name} had committed and {leader} lacks, {seenKey}. | The failover lost at least {count} transactions that {name} had committed and {leader} lacks, {seenKey}.',
+  'incident.loss.bytes':
+    'The failover lost at least {amount} of log that {name} had written and {leader} lacks, {seenKey}.',
+  'incident.loss.entries':
+    'The failover lost at least {count} transaction that {name} had committed and {leader} lacks, {seenKey}. | The failover lost at least {count} transactions that {name} had committed and {leader} lacks, {seenKey}.',
   'incident.loss.seen-before': 'as seen {beforeMs} before the failure',
   'incident.loss.seen-after': 'as seen while both were primary',
-  'incident.loss.none': 'No write is known to be missing: {leader} has all that {name} had {beforeMs} before the failure.',
-  'incident.loss.unknown.position': 'Whether writes were lost cannot be known: the position of the primary before {leader} was not seen.',
-  'incident.loss.unknown.fork': 'Whether writes were lost cannot be known: {leader} reports no fork point to compare with.',
+  'incident.loss.none':
+    'No write is known to be missing: {leader} has all that {name} had {beforeMs} before the failure.',
+  'incident.loss.unknown.position':
+    'Whether writes were lost cannot be known: the position of the primary before {leader} was not seen.',
+  'incident.loss.unknown.fork':
+    'Whether writes were lost cannot be known: {leader} reports no fork point to compare with.',
   'incident.cost.none': 'No write waited, none failed.',
   'incident.cost.waited': '{count} write waited, none failed. | {count} writes waited, none failed.',
-  'incident.cost.failed': '{count} write waited, {failed} failed or timed out. | {count} writes waited, {failed} failed or timed out.',
+  'incident.cost.failed':
+    '{count} write waited, {failed} failed or timed out. | {count} writes waited, {failed} failed or timed out.',
   'incident.unseen': 'This console was away for {forMs} and did not see what happened meanwhile.',
   'incident.cut-short': 'Then the cluster was stopped.',
   'incident.detached': 'Then the cluster was detached.',
   'incident.over': 'Over after {forMs}:',
   'cause.lab': 'This fault was made on purpose, in the Lab or at the command line.',
   'cause.stepped-down': 'The leader was too slow for a moment, or somebody moved leadership without this console.',
-  'cause.stepped-down.primary': 'Somebody switched over, or the primary was replaced because it did not answer for a moment.',
+  'cause.stepped-down.primary':
+    'Somebody switched over, or the primary was replaced because it did not answer for a moment.',
   'advice.undo': 'Undo the fault in the Lab when you have seen enough.',
-  'advice.watch-leader': 'Nothing, if it happens once. If it happens again, check the disk, processor and network of the former leader.',
-  'advice.watch-primary': 'Nothing, if the switchover was meant. Otherwise read the log of the former primary, and of what decides on failovers.',
-  'advice.check-shared': 'Look at what these members share: host, network, power. Keep them as members while the cause is not known.',
+  'advice.watch-leader':
+    'Nothing, if it happens once. If it happens again, check the disk, processor and network of the former leader.',
+  'advice.watch-primary':
+    'Nothing, if the switchover was meant. Otherwise read the log of the former primary, and of what decides on failovers.',
+  'advice.check-shared':
+    'Look at what these members share: host, network, power. Keep them as members while the cause is not known.',
   'passed.address': '{host} is an address.',
   'passed.resolved': '{host} is {address}.',
   'passed.ssh': '{host} is connected.',
@@ -170,17 +190,23 @@ export const CONSOLE_SENTENCES = {
 
   'notice.update': 'Quorate {version} is available; this is {running}. On Linux, install it with your package manager.',
   'notice.update-unknown': '{address} did not tell the newest version. Quorate asks again tomorrow.',
-  'notice.secrets-in-memory': 'This system has no secret store that keeps secrets. Passwords and keys are held in memory and asked for again after a restart.',
+  'notice.secrets-in-memory':
+    'This system has no secret store that keeps secrets. Passwords and keys are held in memory and asked for again after a restart.',
   'notice.metrics-port': 'Prometheus cannot scrape Quorate at {address}: {reason} Choose another port in the settings.',
-  'notice.prometheus-set-aside': 'The list of Prometheus servers could not be read. It was kept as {file}. Name them again.',
-  'notice.clusters-set-aside': 'The list of clusters could not be read. It was kept as {file}, and a new one was started.',
-  'notice.detached-set-aside': 'The list of detached clusters could not be read. It was kept as {file}. Attached again, they start with an empty history.',
+  'notice.prometheus-set-aside':
+    'The list of Prometheus servers could not be read. It was kept as {file}. Name them again.',
+  'notice.clusters-set-aside':
+    'The list of clusters could not be read. It was kept as {file}, and a new one was started.',
+  'notice.detached-set-aside':
+    'The list of detached clusters could not be read. It was kept as {file}. Attached again, they start with an empty history.',
   'notice.settings-set-aside': 'The settings could not be read. They were kept as {file}, and the defaults hold.',
-  'notice.alert-rules-set-aside': 'The rules of alerts could not be read. They were kept as {file}, and the default rules are in force.',
+  'notice.alert-rules-set-aside':
+    'The rules of alerts could not be read. They were kept as {file}, and the default rules are in force.',
   'notice.silences-set-aside': 'The silences could not be read. They were kept as {file}, and nothing is silenced.',
   'notice.receivers-set-aside': 'The receivers of alerts could not be read. They were kept as {file}. Add them again.',
   'notice.receiver-fails': 'Alerts do not reach {name}. {reason}',
-  'notice.engines-set-aside': 'The list of attached clusters could not be read. It was kept as {file}. Attach them again.',
+  'notice.engines-set-aside':
+    'The list of attached clusters could not be read. It was kept as {file}. Attach them again.',
   'notice.sandbox-unreadable': 'The cluster in {directory} could not be read and was left alone: {reason}',
   'notice.sandbox-not-started': '{cluster} could not be started: {reason}',
 } as const

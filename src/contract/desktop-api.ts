@@ -1,6 +1,7 @@
 /**
- * What the preload script gives to the page, as `window[DESKTOP_API]`: a frozen object with exactly these functions. Absent
- * where the page was opened in a browser. Separate from desktop.ts so that the preload script carries no schemas.
+ * What the preload script gives to the page, as `window[DESKTOP_API]`: a frozen object with exactly these functions.
+ * Absent where the page was opened in a browser. Separate from desktop.ts so that the preload script carries no
+ * schemas.
  */
 import type { Result } from '../core/base'
 
@@ -18,14 +19,20 @@ export interface DesktopApi {
   /** A text file chosen by the person; null: cancelled. */
   openTextFile(title: string): Promise<Result<{ readonly name: string; readonly text: string } | null>>
   /**
-   * Asks for a connection to the console service. As soon as the service runs, a message event with data PORT_MESSAGE and
-   * one MessagePort arrives at the window (check `event.source === window`); ClientMessage and ServerMessage travel over
-   * it. When that port closes the service has ended and is started again: ask again for a new one.
+   * Asks for a connection to the console service. As soon as the service runs, a message event with data PORT_MESSAGE
+   * and one MessagePort arrives at the window (check `event.source === window`); ClientMessage and ServerMessage travel
+   * over it. When that port closes the service has ended and is started again: ask again for a new one.
    */
   connect(): void
-  /** Called when the person clicked a notification of a cluster, or of one of its incidents. A later listener replaces an earlier one. */
+  /**
+   * Called when the person clicked a notification of a cluster, or of one of its incidents. A later listener replaces
+   * an earlier one.
+   */
   onShowCluster(listener: (clusterId: string, incidentId: string | null) => void): void
-  /** Called with a `quorate:` link that the system handed to the app. Anybody may have written it. A later listener replaces an earlier one. */
+  /**
+   * Called with a `quorate:` link that the system handed to the app. Anybody may have written it. A later listener
+   * replaces an earlier one.
+   */
   onOpenLink(listener: (link: string) => void): void
 }
 

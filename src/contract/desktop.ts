@@ -5,7 +5,10 @@ import { call } from './define'
 export const SAVED_FILE_BYTES_MAX = 64 * 1024 * 1024
 const fileContent = v.union([
   v.pipe(v.string(), v.maxLength(SAVED_FILE_BYTES_MAX)),
-  v.pipe(v.instance(Uint8Array), v.check((bytes) => bytes.byteLength <= SAVED_FILE_BYTES_MAX)),
+  v.pipe(
+    v.instance(Uint8Array),
+    v.check((bytes) => bytes.byteLength <= SAVED_FILE_BYTES_MAX),
+  ),
 ])
 
 export const desktopContract = {
@@ -15,6 +18,9 @@ export const desktopContract = {
     ['write-failed'],
   ),
   /** A PEM file chosen by the user. */
-  'desktop.openTextFile': call<{ readonly name: string; readonly text: string } | null>()(v.object({ title: v.pipe(v.string(), v.maxLength(120)) }), ['read-failed', 'too-large']),
+  'desktop.openTextFile': call<{ readonly name: string; readonly text: string } | null>()(
+    v.object({ title: v.pipe(v.string(), v.maxLength(120)) }),
+    ['read-failed', 'too-large'],
+  ),
 } as const
 export type DesktopContract = typeof desktopContract

@@ -17,16 +17,26 @@ export const timeMs = v.pipe(v.number(), v.integer(), v.minValue(0))
 
 export function optionSchema(option: OptionDescription): v.GenericSchema<unknown, OptionValue> {
   switch (option.kind) {
-    case 'choice': return v.picklist(option.choices)
-    case 'switch': return v.boolean()
-    case 'number': return v.pipe(v.number(), v.integer(), v.minValue(option.min), v.maxValue(option.max))
-    case 'members': return v.pipe(v.array(sandboxNodeId), v.maxLength(option.max), v.check((names) => new Set(names).size === names.length, 'Each name is given once.'), v.readonly())
+    case 'choice':
+      return v.picklist(option.choices)
+    case 'switch':
+      return v.boolean()
+    case 'number':
+      return v.pipe(v.number(), v.integer(), v.minValue(option.min), v.maxValue(option.max))
+    case 'members':
+      return v.pipe(
+        v.array(sandboxNodeId),
+        v.maxLength(option.max),
+        v.check((names) => new Set(names).size === names.length, 'Each name is given once.'),
+        v.readonly(),
+      )
   }
 }
 
 /** Options of any protocol, as core/protocols describes them. */
-export const protocolOptions = v.object(Object.fromEntries(Object.entries(OPTIONS).map(([name, option]) => [name, v.exactOptional(optionSchema(option))]))) as
-  v.GenericSchema<unknown, unknown> as v.GenericSchema<unknown, ProtocolOptions>
+export const protocolOptions = v.object(
+  Object.fromEntries(Object.entries(OPTIONS).map(([name, option]) => [name, v.exactOptional(optionSchema(option))])),
+) as v.GenericSchema<unknown, unknown> as v.GenericSchema<unknown, ProtocolOptions>
 
 /** The operator gives up the acknowledged writes that only this member holds. */
 export const acceptLoss = v.exactOptional(v.boolean())

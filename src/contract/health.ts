@@ -38,11 +38,16 @@ export interface AlertState {
   readonly silencedUntilMs: number | null
 }
 
-export const membersOf = ({ members, nodeId, peerId }: Pick<AlertState, 'members' | 'nodeId' | 'peerId'>): readonly AlertMember[] =>
+export const membersOf = ({
+  members,
+  nodeId,
+  peerId,
+}: Pick<AlertState, 'members' | 'nodeId' | 'peerId'>): readonly AlertMember[] =>
   members ?? [nodeId, peerId].flatMap((id) => (id === null ? [] : [{ id, name: id }]))
 
 /** Only these alerts count. */
-export const isRinging = ({ phase, silencedUntilMs }: AlertState): boolean => phase === 'firing' && silencedUntilMs === null
+export const isRinging = ({ phase, silencedUntilMs }: AlertState): boolean =>
+  phase === 'firing' && silencedUntilMs === null
 
 export interface AlertRule {
   readonly code: string
@@ -60,7 +65,13 @@ export interface AlertRule {
 }
 
 const durationMs = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(24 * 3600_000))
-export const ruleFields = { enabled: v.boolean(), pendingForMs: durationMs, resolveAfterMs: durationMs, notify: v.boolean(), limit: v.nullable(v.pipe(v.number(), v.finite(), v.minValue(0))) }
+export const ruleFields = {
+  enabled: v.boolean(),
+  pendingForMs: durationMs,
+  resolveAfterMs: durationMs,
+  notify: v.boolean(),
+  limit: v.nullable(v.pipe(v.number(), v.finite(), v.minValue(0))),
+}
 export type RuleChange = v.InferOutput<v.ObjectSchema<typeof ruleFields, undefined>>
 
 export const RULE_SET_NAMES = ['local', 'same-site', 'wan'] as const
@@ -72,13 +83,23 @@ const ruleCode = v.pipe(v.string(), v.maxLength(64))
 
 export const healthContract = {
   /** Alerts that are pending or firing, and the resolved ones of the range asked for, newest first. */
-  'health.list': call<readonly AlertState[]>()(v.object({ clusterId: v.nullable(clusterId), resolvedSinceMs: v.nullable(v.number()), limit: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(1000)) }), []),
+  'health.list': call<readonly AlertState[]>()(
+    v.object({
+      clusterId: v.nullable(clusterId),
+      resolvedSinceMs: v.nullable(v.number()),
+      limit: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(1000)),
+    }),
+    [],
+  ),
   /** The alerts as they stood at a past moment. */
   'health.at': call<readonly AlertState[]>()(v.object({ clusterId: v.nullable(clusterId), atMs: v.number() }), []),
   'health.acknowledge': call<null>()(v.object({ alertId: v.string(), note: v.pipe(v.string(), v.maxLength(500)) }), []),
   'health.rules': call<readonly AlertRule[]>()(v.object(ruleScope), []),
   /** Fields that are left out stay as they are. */
-  'health.setRule': call<null>()(v.object({ ...ruleScope, code: ruleCode, ...v.partial(v.object(ruleFields)).entries }), []),
+  'health.setRule': call<null>()(
+    v.object({ ...ruleScope, code: ruleCode, ...v.partial(v.object(ruleFields)).entries }),
+    [],
+  ),
   'health.resetRule': call<null>()(v.object({ ...ruleScope, code: ruleCode }), []),
   /** The ready set of a cluster; null if it follows the defaults. */
   'health.ruleSet': call<RuleSetName | null>()(v.object({ clusterId }), []),

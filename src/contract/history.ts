@@ -5,7 +5,10 @@ import { METRICS, type MetricName } from '../core/observe'
 import { call, stream } from './define'
 import { clusterId, groupId, nodeId, timeMs } from './fields'
 
-/** Of a member with more groups than this, the history keeps the figures of the worst only, and its moments and recordings leave the groups out. */
+/**
+ * Of a member with more groups than this, the history keeps the figures of the worst only, and its moments and
+ * recordings leave the groups out.
+ */
 export const GROUPS_RECORDED_WHOLE_MAX = 16
 
 export type Metric = MetricName
@@ -27,7 +30,9 @@ export interface SeriesPoints {
   readonly stepMs: number
 }
 
-const engineMetric = v.custom<EngineMetricName>((name) => typeof name === 'string' && /^[a-z0-9-]{1,31}\.[a-z0-9-]{1,60}$/.test(name))
+const engineMetric = v.custom<EngineMetricName>(
+  (name) => typeof name === 'string' && /^[a-z0-9-]{1,31}\.[a-z0-9-]{1,60}$/.test(name),
+)
 
 export const seriesQuerySchema = v.object({
   clusterId,
@@ -72,19 +77,39 @@ export const historyContract = {
   'history.series': call<{ readonly series: readonly SeriesPoints[] }>()(seriesQuerySchema, ['unavailable']),
   /** The cluster as it was: the latest word of each member at that time. */
   'history.moment': call<ClusterMoment>()(v.object({ clusterId, atMs: timeMs }), ['unavailable']),
-  /** A stretch to scrub through: the moment at its beginning, then every change in time order. With `groupId`, members speak of that group only. */
-  'history.recording': call<{ readonly base: ClusterMoment; readonly changes: readonly NodeObservation[]; readonly completeUntilMs: number }>()(
-    v.object({ clusterId, fromMs: timeMs, toMs: timeMs, changesMax: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(5000)), groupId: v.exactOptional(groupId) }),
+  /**
+   * A stretch to scrub through: the moment at its beginning, then every change in time order. With `groupId`, members
+   * speak of that group only.
+   */
+  'history.recording': call<{
+    readonly base: ClusterMoment
+    readonly changes: readonly NodeObservation[]
+    readonly completeUntilMs: number
+  }>()(
+    v.object({
+      clusterId,
+      fromMs: timeMs,
+      toMs: timeMs,
+      changesMax: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(5000)),
+      groupId: v.exactOptional(groupId),
+    }),
     ['unavailable'],
   ),
   /** Newest first. `beforeId` pages on. */
   'history.events': call<{ readonly events: readonly RecordedEvent[]; readonly more: boolean }>()(
-    v.object({ filter: eventFilterSchema, beforeId: v.nullable(v.number()), limit: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(1000)) }),
+    v.object({
+      filter: eventFilterSchema,
+      beforeId: v.nullable(v.number()),
+      limit: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(1000)),
+    }),
     ['unavailable'],
   ),
   'history.exportEvents': call<{ readonly text: string; readonly rows: number; readonly truncated: boolean }>()(
     v.object({ filter: eventFilterSchema, format: v.picklist(['csv', 'ndjson']) }),
     ['unavailable'],
   ),
-  'history.tail': stream<RecordedEvent>()(v.object({ filter: eventFilterSchema }), { policy: 'drop-oldest', itemsMax: 1000 }),
+  'history.tail': stream<RecordedEvent>()(v.object({ filter: eventFilterSchema }), {
+    policy: 'drop-oldest',
+    itemsMax: 1000,
+  }),
 } as const

@@ -3,7 +3,14 @@ export type ToHost =
   | { readonly kind: 'ready' }
   /** Fork one agent process; the host answers `forked` with a port to it, or `fork-failed`. */
   | { readonly kind: 'fork-agent'; readonly id: number; readonly name: string }
-  | { readonly kind: 'notify'; readonly title: string; readonly body: string; readonly clusterId: string | null; readonly incidentId?: string; readonly critical: boolean }
+  | {
+      readonly kind: 'notify'
+      readonly title: string
+      readonly body: string
+      readonly clusterId: string | null
+      readonly incidentId?: string
+      readonly critical: boolean
+    }
   | { readonly kind: 'seal'; readonly id: number; readonly text: string }
   | { readonly kind: 'unseal'; readonly id: number; readonly sealed: string }
   /** Ask the person whether this command may get alerts; the host answers `consent`. */
@@ -14,7 +21,14 @@ export type ToHost =
   | { readonly kind: 'stopped' }
 
 export type FromHost =
-  | { readonly kind: 'configure'; readonly dataDirectory: string; readonly version: string; readonly locale: string; readonly nativeBinding: string | null; readonly firstCluster: boolean }
+  | {
+      readonly kind: 'configure'
+      readonly dataDirectory: string
+      readonly version: string
+      readonly locale: string
+      readonly nativeBinding: string | null
+      readonly firstCluster: boolean
+    }
   /** Comes with one MessagePort: a window's end of the console contract. */
   | { readonly kind: 'client' }
   /** Comes with one MessagePort to the agent, over which ToAgent and FromAgent travel. */
@@ -30,8 +44,8 @@ export type FromHost =
   | { readonly kind: 'stop' }
 
 /**
- * The one message that an agent forked by the host gets on its parent port, with one MessagePort: over that port ToAgent
- * and FromAgent travel as structured clones. The agent ends when the port closes.
+ * The one message that an agent forked by the host gets on its parent port, with one MessagePort: over that port
+ * ToAgent and FromAgent travel as structured clones. The agent ends when the port closes.
  */
 export interface HostToAgent {
   readonly kind: 'control-port'

@@ -1,4 +1,7 @@
-/** Other machines, as SSH knows them: which there are, what happened on the way to each, and what a connection asks a person. */
+/**
+ * Other machines, as SSH knows them: which there are, what happened on the way to each, and what a connection asks a
+ * person.
+ */
 import * as v from 'valibot'
 import type { HostFigures } from '../core/host'
 import { call, stream } from './define'
@@ -59,30 +62,30 @@ export interface HostCommand {
 export type HostQuestion =
   /** The key of a host that was never seen. The answer that trusts it repeats the fingerprint. */
   | {
-    readonly kind: 'new-key'
-    readonly id: string
-    readonly host: string
-    readonly user: string
-    readonly address: string
-    readonly port: number
-    readonly via: readonly string[]
-    /** As SSH names it: `ssh-ed25519`. */
-    readonly type: string
-    /** `SHA256:` and 43 characters. */
-    readonly fingerprint: string
-    /** Where the key will be written down. */
-    readonly file: string
-  }
+      readonly kind: 'new-key'
+      readonly id: string
+      readonly host: string
+      readonly user: string
+      readonly address: string
+      readonly port: number
+      readonly via: readonly string[]
+      /** As SSH names it: `ssh-ed25519`. */
+      readonly type: string
+      /** `SHA256:` and 43 characters. */
+      readonly fingerprint: string
+      /** Where the key will be written down. */
+      readonly file: string
+    }
   | {
-    readonly kind: 'password' | 'passphrase' | 'answer'
-    readonly id: string
-    readonly host: string
-    /** User and address, the file of the key, or the server's own words. */
-    readonly text: string
-    readonly isVisible: boolean
-    /** The answer before was not accepted. */
-    readonly isRepeated: boolean
-  }
+      readonly kind: 'password' | 'passphrase' | 'answer'
+      readonly id: string
+      readonly host: string
+      /** User and address, the file of the key, or the server's own words. */
+      readonly text: string
+      readonly isVisible: boolean
+      /** The answer before was not accepted. */
+      readonly isRepeated: boolean
+    }
   /** Every answer but null allows them, from now on. */
   | { readonly kind: 'commands'; readonly id: string; readonly host: string; readonly commands: readonly HostCommand[] }
   /** A security key waits to be touched. The question goes away by itself; an answer only hides it. */
@@ -103,6 +106,16 @@ export const hostsContract = {
   'hosts.retry': call<null>()(v.object({ name: hostText, sshConfig }), []),
   /** All questions that wait for an answer, the oldest first. While no window listens, every answer is no. */
   'hosts.questions': stream<readonly HostQuestion[]>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
-  /** The first answer counts. Null: no. `keep`: the system's secret store remembers it, if there is one, until a host does not accept it. */
-  'hosts.answer': call<null>()(v.object({ questionId: v.string(), answer: v.nullable(v.pipe(v.string(), v.maxLength(ANSWER_CHARACTERS_MAX))), keep: v.exactOptional(v.boolean()) }), []),
+  /**
+   * The first answer counts. Null: no. `keep`: the system's secret store remembers it, if there is one, until a host
+   * does not accept it.
+   */
+  'hosts.answer': call<null>()(
+    v.object({
+      questionId: v.string(),
+      answer: v.nullable(v.pipe(v.string(), v.maxLength(ANSWER_CHARACTERS_MAX))),
+      keep: v.exactOptional(v.boolean()),
+    }),
+    [],
+  ),
 } as const

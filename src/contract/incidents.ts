@@ -18,7 +18,10 @@ export interface IncidentPart {
   readonly clusterId?: string
 }
 
-/** Whether one failover lost writes: the last seen position of the former primary, against the fork point of the new one. */
+/**
+ * Whether one failover lost writes: the last seen position of the former primary, against the fork point of the new
+ * one.
+ */
 export interface LostWrites {
   readonly groupId: string
   readonly formerPrimaryId: string | null
@@ -37,12 +40,19 @@ export interface IncidentCost {
   readonly leaderlessMs: number
   /** Null if somebody leads now. */
   readonly leaderlessSinceMs: number | null
-  /** The cluster elects nobody, or its primary stayed or refused writes: the two times above are times without writes. */
+  /**
+   * The cluster elects nobody, or its primary stayed or refused writes: the two times above are times without writes.
+   */
   readonly hasNoElections?: true
   /** The member that leads is called the primary. */
   readonly hasPrimary?: true
   /** Requests of the console's own load, and the writes among them; null if no load ran, so that nobody counted. */
-  readonly requests: { readonly waited: number; readonly failed: number; readonly writesWaited: number; readonly writesFailed: number } | null
+  readonly requests: {
+    readonly waited: number
+    readonly failed: number
+    readonly writesWaited: number
+    readonly writesFailed: number
+  } | null
 }
 
 export interface Incident {
@@ -75,17 +85,25 @@ export interface Incident {
   /** One for each failover of a primary. */
   readonly lostWrites?: readonly LostWrites[]
   /** The clusters that suffered because they depend on this one. Their alerts and parts are among those above. */
-  readonly dependents?: readonly (Pick<IncidentCost, 'leaderlessMs' | 'leaderlessSinceMs'> & Pick<Incident, 'clusterId' | 'lostWrites'>)[]
+  readonly dependents?: readonly (Pick<IncidentCost, 'leaderlessMs' | 'leaderlessSinceMs'> &
+    Pick<Incident, 'clusterId' | 'lostWrites'>)[]
   /** Only in the stream: it has turned out to be part of the incident of this id, and is no longer one of its own. */
   readonly partOf?: string
 }
 
 /** Writes have stopped, and nobody meant them to: for want of a quorum, or because the leader refuses them. */
-export const hasOutage = ({ state, writes, isReadOnly }: Pick<ClusterDerivation, 'state' | 'writes' | 'isReadOnly'>): boolean =>
+export const hasOutage = ({
+  state,
+  writes,
+  isReadOnly,
+}: Pick<ClusterDerivation, 'state' | 'writes' | 'isReadOnly'>): boolean =>
   state === 'no-quorum' || (writes === 'refused' && isReadOnly !== true && (state === 'quorate' || state === 'at-risk'))
 
 /** The clusters for which an incident is shown. */
-export const clustersOf = ({ clusterId, dependents = [] }: Incident): string[] => [clusterId, ...dependents.map((each) => each.clusterId)]
+export const clustersOf = ({ clusterId, dependents = [] }: Incident): string[] => [
+  clusterId,
+  ...dependents.map((each) => each.clusterId),
+]
 
 /** An incident needs somebody (`critical`), or one that did is over. In the user's language. */
 export interface IncidentNotification {
@@ -106,14 +124,25 @@ const incidentId = v.pipe(v.string(), v.maxLength(256))
 export const incidentsContract = {
   /** Incidents that lasted at some time from `fromMs` to `toMs` (null: now), newest first. */
   'incidents.list': call<readonly Incident[]>()(
-    v.object({ clusterId: v.nullable(clusterId), fromMs: timeMs, toMs: v.nullable(timeMs), limit: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(INCIDENTS_LISTED_MAX)) }),
+    v.object({
+      clusterId: v.nullable(clusterId),
+      fromMs: timeMs,
+      toMs: v.nullable(timeMs),
+      limit: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(INCIDENTS_LISTED_MAX)),
+    }),
     [],
   ),
   'incidents.get': call<Incident>()(v.object({ incidentId }), []),
   /** One self-contained file with summary, timeline, topology and charts. */
-  'incidents.report': call<{ readonly html: string }>()(v.object({ incidentId, language: v.picklist(REPORT_LANGUAGES) }), []),
+  'incidents.report': call<{ readonly html: string }>()(
+    v.object({ incidentId, language: v.picklist(REPORT_LANGUAGES) }),
+    [],
+  ),
   /** Of all clusters: first each open incident, then each one that begins, changes or ends. */
   'incidents.watch': stream<Incident>()(v.object({}), { policy: 'coalesce', itemsMax: INCIDENTS_LISTED_MAX }),
   /** Each notification from now on, for a browser to show. */
-  'incidents.notifications': stream<IncidentNotification>()(v.object({}), { policy: 'drop-oldest', itemsMax: NOTIFICATIONS_QUEUED_MAX }),
+  'incidents.notifications': stream<IncidentNotification>()(v.object({}), {
+    policy: 'drop-oldest',
+    itemsMax: NOTIFICATIONS_QUEUED_MAX,
+  }),
 } as const

@@ -1,6 +1,7 @@
 /**
- * What a console asks of the keeper on another host: the process that starts the members of clusters there and goes on without a console. It travels
- * through SSH. Neither end trusts the other: the keeper parses each input, the console what comes back.
+ * What a console asks of the keeper on another host: the process that starts the members of clusters there and goes on
+ * without a console. It travels through SSH. Neither end trusts the other: the keeper parses each input, the console
+ * what comes back.
  */
 import * as v from 'valibot'
 import type { NodeStart } from './agent'
@@ -33,8 +34,17 @@ export interface StartedAgent {
 }
 
 export type KeeperNews =
-  /** Comes first: who runs here, and who ended while nobody watched. `bootId` changes with each start of the host. An older keeper leaves out `checksPrograms`. */
-  | { readonly kind: 'here'; readonly bootId: string; readonly running: readonly { readonly name: string; readonly pid: number }[]; readonly ended: readonly EndedAgent[]; readonly checksPrograms?: true }
+  /**
+   * Comes first: who runs here, and who ended while nobody watched. `bootId` changes with each start of the host. An
+   * older keeper leaves out `checksPrograms`.
+   */
+  | {
+      readonly kind: 'here'
+      readonly bootId: string
+      readonly running: readonly { readonly name: string; readonly pid: number }[]
+      readonly ended: readonly EndedAgent[]
+      readonly checksPrograms?: true
+    }
   | { readonly kind: 'said'; readonly name: string; readonly pid: number; readonly message: unknown }
   | ({ readonly kind: 'ended' } & EndedAgent)
 
@@ -56,25 +66,52 @@ export const keeperContract = {
   /** The names of the clusters that have a folder here. */
   'folders.list': call<readonly string[]>()(v.object({}), HOST_ERRORS),
   'folder.readPrivate': call<string | null>()(v.object({ folder, file }), []),
-  'folder.write': call<null>()(v.object({ folder, file, text: v.pipe(v.string(), v.maxLength(TEXT_CHARACTERS_MAX)) }), HOST_ERRORS),
+  'folder.write': call<null>()(
+    v.object({ folder, file, text: v.pipe(v.string(), v.maxLength(TEXT_CHARACTERS_MAX)) }),
+    HOST_ERRORS,
+  ),
   'folder.makeKey': call<string>()(v.object({ folder, file, type: v.picklist(['ed25519', 'p256']) }), HOST_ERRORS),
   'folder.protect': call<'missing' | 'private' | 'open'>()(v.object({ folder, file }), HOST_ERRORS),
   'folder.remove': call<null>()(v.object({ folder, kept: v.pipe(v.array(file), v.maxLength(64)) }), HOST_ERRORS),
   /** One console at a time changes a cluster. Answers false if another one does. The claim ends with the connection. */
   'folder.claim': call<boolean>()(v.object({ folder, isHeld: v.boolean() }), []),
-  'port.free': call<number>()(v.object({ address: v.pipe(v.string(), v.maxLength(255)), taken: v.pipe(v.array(port), v.maxLength(4_096)) }), HOST_ERRORS),
+  'port.free': call<number>()(
+    v.object({ address: v.pipe(v.string(), v.maxLength(255)), taken: v.pipe(v.array(port), v.maxLength(4_096)) }),
+    HOST_ERRORS,
+  ),
   /** Whether connections get to that address from here, and how long one takes. */
-  'port.try': call<{ readonly why: string | null; readonly tookMs: number }>()(v.object({ address: v.pipe(v.string(), v.maxLength(255)), port }), []),
-  'port.hold': call<null>()(v.object({ address: v.pipe(v.string(), v.maxLength(255)), port, isHeld: v.boolean() }), HOST_ERRORS),
+  'port.try': call<{ readonly why: string | null; readonly tookMs: number }>()(
+    v.object({ address: v.pipe(v.string(), v.maxLength(255)), port }),
+    [],
+  ),
+  'port.hold': call<null>()(
+    v.object({ address: v.pipe(v.string(), v.maxLength(255)), port, isHeld: v.boolean() }),
+    HOST_ERRORS,
+  ),
   'port.owner': call<string | null>()(v.object({ port }), []),
-  /** Starts an agent, or takes up the one that runs under this name. `program` names the version to start; left out: the keeper's own. `onlyLooks`: starts and resumes nothing. */
-  'agent.start': call<StartedAgent>()(v.object({ name: folder, program: v.exactOptional(program), onlyLooks: v.exactOptional(v.boolean()) }), HOST_ERRORS),
-  /** `message` is one of contract/agent.ts. Answers with what the agent replies, or at once where no reply belongs to it. */
+  /**
+   * Starts an agent, or takes up the one that runs under this name. `program` names the version to start; left out: the
+   * keeper's own. `onlyLooks`: starts and resumes nothing.
+   */
+  'agent.start': call<StartedAgent>()(
+    v.object({ name: folder, program: v.exactOptional(program), onlyLooks: v.exactOptional(v.boolean()) }),
+    HOST_ERRORS,
+  ),
+  /**
+   * `message` is one of contract/agent.ts. Answers with what the agent replies, or at once where no reply belongs to
+   * it.
+   */
   'agent.tell': call<unknown>()(v.object({ ...agent, message: v.unknown() }), ['wrong-state']),
   /** What a member said in the last hour: the oldest page with something newer than `afterMs`. */
   'agent.backlog': call<BacklogPage>()(v.object({ name: folder, afterMs: v.number() }), []),
-  'agent.signal': call<null>()(v.object({ ...agent, signal: v.picklist(['SIGKILL', 'SIGSTOP', 'SIGCONT']) }), ['wrong-state', 'unsupported']),
-  /** No cluster needs this host any longer: everything of Quorate goes, unless another console has a cluster here. Answers whether it goes. */
+  'agent.signal': call<null>()(v.object({ ...agent, signal: v.picklist(['SIGKILL', 'SIGSTOP', 'SIGCONT']) }), [
+    'wrong-state',
+    'unsupported',
+  ]),
+  /**
+   * No cluster needs this host any longer: everything of Quorate goes, unless another console has a cluster here.
+   * Answers whether it goes.
+   */
   'keeper.leave': call<boolean>()(v.object({}), []),
   'agents.watch': stream<KeeperNews>()(v.object({}), { policy: 'drop-oldest', itemsMax: 4_096 }),
 } as const

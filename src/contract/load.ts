@@ -20,16 +20,25 @@ const latency = v.nullable(number)
 
 /** Results of one interval of about a second. Latencies are of completed operations, null where there were none. */
 export const loadSampleSchema = v.object({
-  atMs: number, intervalMs: number, completed: number, reads: number, writes: number, errors: number,
+  atMs: number,
+  intervalMs: number,
+  completed: number,
+  reads: number,
+  writes: number,
+  errors: number,
   /** Sent, never answered: they may or may not have taken effect. */
   unknownOutcomes: number,
   /** Answers of members that enough others contradicted: lies, where members may lie. */
   outvoted: number,
   /** Operations that took, or are taking, much longer than usual; each is counted once. */
-  waited: number, writesWaited: number,
+  waited: number,
+  writesWaited: number,
   /** Writes that ended with an error or without an answer. */
   writesFailed: number,
-  p50Ms: latency, p90Ms: latency, p99Ms: latency, maxMs: latency,
+  p50Ms: latency,
+  p90Ms: latency,
+  p99Ms: latency,
+  maxMs: latency,
 })
 export type LoadSample = Readonly<v.InferOutput<typeof loadSampleSchema>>
 
@@ -40,12 +49,21 @@ export interface LoadState {
   readonly startedAtMs: number | null
   /** The newest last; at most 600. */
   readonly samples: readonly LoadSample[]
-  readonly totals: { readonly completed: number; readonly errors: number; readonly unknownOutcomes: number; readonly outvoted: number }
+  readonly totals: {
+    readonly completed: number
+    readonly errors: number
+    readonly unknownOutcomes: number
+    readonly outvoted: number
+  }
   readonly reason?: string
 }
 
 export const loadContract = {
-  'load.start': call<null>()(v.object({ clusterId, settings: loadSettingsSchema }), ['not-a-sandbox', 'not-running', 'start-failed']),
+  'load.start': call<null>()(v.object({ clusterId, settings: loadSettingsSchema }), [
+    'not-a-sandbox',
+    'not-running',
+    'start-failed',
+  ]),
   'load.adjust': call<null>()(v.object({ clusterId, settings: loadSettingsSchema }), ['not-running']),
   'load.stop': call<null>()(v.object({ clusterId }), []),
   'load.watch': stream<LoadState>()(v.object({ clusterId }), { policy: 'coalesce', itemsMax: 1 }),

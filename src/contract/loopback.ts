@@ -1,8 +1,8 @@
 /**
- * How a page finds and opens the console service behind `quorate serve`. The page's address carries the token of this run in
- * its fragment, `#token=…`, which no browser sends anywhere. The page opens `new WebSocket(loopbackSocketUrl(location), loopbackProtocols(token))`:
- * the token travels as a subprotocol offered beside the real one, so it is in no URL and no log. A wrong token, Host or
- * Origin is refused before the connection opens.
+ * How a page finds and opens the console service behind `quorate serve`. The page's address carries the token of this
+ * run in its fragment, `#token=…`, which no browser sends anywhere. The page opens `new
+ * WebSocket(loopbackSocketUrl(location), loopbackProtocols(token))`: the token travels as a subprotocol offered beside
+ * the real one, so it is in no URL and no log. A wrong token, Host or Origin is refused before the connection opens.
  */
 export const LOOPBACK_SOCKET_PATH = '/console'
 export const LOOPBACK_PROTOCOL = 'quorate.1'

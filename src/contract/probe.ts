@@ -5,7 +5,9 @@ import { call, stream } from './define'
 import { clusterId } from './fields'
 
 export const PROBE_LIMITS = {
-  secondsMax: 3_600, clientsMax: 64, ratePerSecondMax: 20_000,
+  secondsMax: 3_600,
+  clientsMax: 64,
+  ratePerSecondMax: 20_000,
   /** A long probe asks more slowly, so that its load stays below this. */
   requestsMax: 100_000,
   /** The most requests of a failing part that are shown. Its file has all of them. */
@@ -25,10 +27,12 @@ export type ProbeModel = (typeof PROBE_MODELS)[number]
 /** The accounts of the model `bank`, and what they hold together. */
 export const BANK = { accounts: 8, total: 800 } as const
 
-const whole = (min: number, max: number = Number.MAX_SAFE_INTEGER) => v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max))
+const whole = (min: number, max: number = Number.MAX_SAFE_INTEGER) =>
+  v.pipe(v.number(), v.integer(), v.minValue(min), v.maxValue(max))
 const number = v.pipe(v.number(), v.finite())
 const text = (charactersMax: number) => v.pipe(v.string(), v.maxLength(charactersMax))
-const list = <Schema extends v.GenericSchema>(schema: Schema) => v.pipe(v.array(schema), v.maxLength(PROBE_LIMITS.shownMax), v.readonly())
+const list = <Schema extends v.GenericSchema>(schema: Schema) =>
+  v.pipe(v.array(schema), v.maxLength(PROBE_LIMITS.shownMax), v.readonly())
 const name = text(256)
 const level = v.picklist(LEVELS)
 
@@ -42,7 +46,14 @@ const settings = v.object({
   faults: list(v.picklist(PROBE_FAULTS)),
 })
 export type ProbeSettings = v.InferOutput<typeof settings>
-export const PROBE_DEFAULTS: ProbeSettings = { consistency: 'strong', model: 'kv', seconds: 20, clients: 8, ratePerSecond: 1_000, faults: ['partition', 'kill'] }
+export const PROBE_DEFAULTS: ProbeSettings = {
+  consistency: 'strong',
+  model: 'kv',
+  seconds: 20,
+  clients: 8,
+  ratePerSecond: 1_000,
+  faults: ['partition', 'kill'],
+}
 
 /** What the process of the clients is started with. */
 export const probePlanSchema = v.object({
@@ -50,7 +61,10 @@ export const probePlanSchema = v.object({
   /** Every key of this probe begins with it. */
   prefix: name,
   /** The members that hold data. */
-  holders: v.pipe(list(name), v.check((all) => all.length > 0, 'no member holds data')),
+  holders: v.pipe(
+    list(name),
+    v.check((all) => all.length > 0, 'no member holds data'),
+  ),
   keepsSiblings: v.boolean(),
   /** How long a client waits for a read. */
   patienceMs: whole(1),
@@ -59,13 +73,16 @@ export type ProbePlan = v.InferOutput<typeof probePlanSchema>
 
 /** Times count from the start of the load. */
 const request = v.object({
-  client: whole(0), f: v.picklist(['get', 'put']), key: name,
+  client: whole(0),
+  f: v.picklist(['get', 'put']),
+  key: name,
   /** The value written, or the values read: none, one, or siblings. */
   values: list(name),
   outcome: v.picklist(['ok', 'fail', 'unknown']),
   /** The members that answered. */
   by: list(name),
-  fromMs: number, untilMs: number,
+  fromMs: number,
+  untilMs: number,
   /** This answer breaks the promise. */
   isWrong: v.boolean(),
 })
@@ -81,7 +98,8 @@ const finding = v.object({
   /** The checker's reason, in English; null if the promise was kept. */
   sentence: v.nullable(text(4_096)),
   /** The smallest failing part, and the same as lines for a terminal. */
-  smallest: list(request), drawing: list(text(1_024)),
+  smallest: list(request),
+  drawing: list(text(1_024)),
   /** If the promise was kept: a few requests, to show what was judged. */
   sample: list(request),
   /** The verdicts on the levels below the promised one. */
@@ -96,7 +114,11 @@ export type ProbeCounts = v.InferOutput<typeof counts>
 export const probeNewsSchema = v.variant('kind', [
   /** The first one tells that the load has begun. */
   v.object({ kind: v.literal('counted'), atMs: number, counts }),
-  v.object({ kind: v.literal('lines'), file: v.picklist(['history', 'smallest']), text: text(PROBE_LIMITS.linesCharactersMax) }),
+  v.object({
+    kind: v.literal('lines'),
+    file: v.picklist(['history', 'smallest']),
+    text: text(PROBE_LIMITS.linesCharactersMax),
+  }),
   /** The history is complete, and the keys are removed as far as that was possible. */
   v.object({ kind: v.literal('cleared'), keysLeft: whole(0) }),
   v.object({ kind: v.literal('judged'), finding }),
@@ -142,12 +164,19 @@ export const levelsBelow = (promised: Level): readonly Level[] => LEVELS.slice(L
 
 /** The command that judges a file again, for a POSIX shell. */
 export const checkCommandOf = (file: string, { check }: ProbeFinding, model: ProbeModel): string =>
-  `quorate check ${/^[\w./-]+$/.test(file) ? file : `'${file.replaceAll('\'', '\'\\\'\'')}'`} --model ${model} --consistency ${check}${model === 'bank' ? ` --total ${BANK.total}` : ''}`
+  `quorate check ${/^[\w./-]+$/.test(file) ? file : `'${file.replaceAll("'", "'\\''")}'`} --model ${model} --consistency ${check}${model === 'bank' ? ` --total ${BANK.total}` : ''}`
 
 /** `isConfirmed`: a person has agreed to faults on other hosts. */
 const wanted = v.object({ clusterId, settings, isConfirmed: v.boolean() })
 export type ProbeWanted = v.InferOutput<typeof wanted>
-const REFUSALS = ['not-a-sandbox', 'not-running', 'wrong-state', 'needs-yes', 'needs-agreement', 'level-refused'] as const
+const REFUSALS = [
+  'not-a-sandbox',
+  'not-running',
+  'wrong-state',
+  'needs-yes',
+  'needs-agreement',
+  'level-refused',
+] as const
 export type ProbeRefusal = (typeof REFUSALS)[number]
 
 export const probeContract = {

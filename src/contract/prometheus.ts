@@ -1,4 +1,7 @@
-/** A Prometheus that collects what the members of a cluster export. Charts take from it what the console has not recorded. */
+/**
+ * A Prometheus that collects what the members of a cluster export. Charts take from it what the console has not
+ * recorded.
+ */
 import * as v from 'valibot'
 import type { Failure } from '../core/base'
 import { call, stream } from './define'
@@ -60,9 +63,15 @@ export type PrometheusCode = (typeof PROMETHEUS_ERRORS)[number]
 
 export const prometheusContract = {
   /** `engines`: the ids of those whose members export metrics. */
-  'prometheus.watch': stream<{ readonly sources: readonly NamedSource[]; readonly engines: readonly string[] }>()(v.object({}), { policy: 'coalesce', itemsMax: 1 }),
+  'prometheus.watch': stream<{ readonly sources: readonly NamedSource[]; readonly engines: readonly string[] }>()(
+    v.object({}),
+    { policy: 'coalesce', itemsMax: 1 },
+  ),
   /** Tells what was found for each member; changes nothing. */
-  'prometheus.check': call<readonly MemberFound[]>()(v.object({ clusterId, source: sourceSchema, secret }), PROMETHEUS_ERRORS),
+  'prometheus.check': call<readonly MemberFound[]>()(
+    v.object({ clusterId, source: sourceSchema, secret }),
+    PROMETHEUS_ERRORS,
+  ),
   'prometheus.set': call<null>()(v.object({ clusterId, source: sourceSchema, secret }), PROMETHEUS_ERRORS),
   'prometheus.remove': call<null>()(v.object({ clusterId }), []),
   /** What `history.series` lacks. It is a call of its own, so that a slow Prometheus delays no chart. */

@@ -2,8 +2,22 @@ import type { Failure } from '../core/base'
 
 /** Why a host was not reached over SSH. */
 export const REACH_CODES = [
-  'bad-name', 'config-unreadable', 'ssh-failed', 'host-not-found', 'not-reached', 'no-ssh', 'no-common-algorithm',
-  'host-unknown', 'host-key-changed', 'host-key-revoked', 'login-rejected', 'needs-system-ssh', 'commands-refused', 'connection-lost', 'refused', 'no-socket-files',
+  'bad-name',
+  'config-unreadable',
+  'ssh-failed',
+  'host-not-found',
+  'not-reached',
+  'no-ssh',
+  'no-common-algorithm',
+  'host-unknown',
+  'host-key-changed',
+  'host-key-revoked',
+  'login-rejected',
+  'needs-system-ssh',
+  'commands-refused',
+  'connection-lost',
+  'refused',
+  'no-socket-files',
 ] as const
 export type ReachCode = (typeof REACH_CODES)[number]
 
@@ -14,7 +28,12 @@ export interface RouteBreak extends Failure<ReachCode> {
 }
 
 /** A host that was reached refused Quorate, or is not to be trusted: only a person can change that. */
-export const REJECTED_CODES = ['host-unknown', 'host-key-changed', 'host-key-revoked', 'login-rejected'] as const satisfies readonly ReachCode[]
+export const REJECTED_CODES = [
+  'host-unknown',
+  'host-key-changed',
+  'host-key-revoked',
+  'login-rejected',
+] as const satisfies readonly ReachCode[]
 export type RejectedCode = (typeof REJECTED_CODES)[number]
 
 /** Quorate could not begin to work on a host that was reached. */

@@ -12,7 +12,8 @@ export const RECEIVER_LIMITS = {
 } as const
 
 /** Writes a command for people, as they would type it. Nothing runs this text. */
-export const commandLine = (words: readonly string[]): string => words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(' ')
+export const commandLine = (words: readonly string[]): string =>
+  words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(' ')
 
 /** The program, then its arguments. */
 export const commandSchema = v.pipe(

@@ -12,11 +12,23 @@ import { CANCELLABLE, type Operation } from './operations'
 import { ENTER_CODES, REACH_CODES, REJECTED_CODES } from './reach'
 import { COMMIT_PROTOCOLS, shardGroupId, type Losses } from './shards'
 
-/** `damaged`: its process refuses to run with the log that it finds. `unknown`: it ran on another host, and no longer answers. */
-export type NodeProcessState = 'starting' | 'running' | 'paused' | 'stopped' | 'killed' | 'failed' | 'damaged' | 'unknown'
+/**
+ * `damaged`: its process refuses to run with the log that it finds. `unknown`: it ran on another host, and no longer
+ * answers.
+ */
+export type NodeProcessState =
+  | 'starting'
+  | 'running'
+  | 'paused'
+  | 'stopped'
+  | 'killed'
+  | 'failed'
+  | 'damaged'
+  | 'unknown'
 
 /** True if the protocol has all of the options that are given. */
-export const areOptionsOf = (protocol: ProtocolName, options: ProtocolOptions): boolean => Object.keys(options).every((name) => name in PROTOCOLS[protocol].options)
+export const areOptionsOf = (protocol: ProtocolName, options: ProtocolOptions): boolean =>
+  Object.keys(options).every((name) => name in PROTOCOLS[protocol].options)
 
 /** What a change of the options would do, checked against the cluster as it is at this moment. */
 export interface OptionsPlan {
@@ -78,7 +90,10 @@ export const linkFaultSchema = v.object({
   bytesPerSecondMax: v.nullable(v.pipe(v.number(), v.minValue(1_000))),
 })
 /** Nodes in different groups do not hear each other; a node named in no group is alone. */
-export const partitionFaultSchema = v.object({ kind: v.literal('partition'), groups: v.pipe(v.array(v.array(nodeId)), v.minLength(1), v.maxLength(7)) })
+export const partitionFaultSchema = v.object({
+  kind: v.literal('partition'),
+  groups: v.pipe(v.array(v.array(nodeId)), v.minLength(1), v.maxLength(7)),
+})
 export const faultSchema = v.variant('kind', [linkFaultSchema, partitionFaultSchema])
 export type LinkFault = v.InferOutput<typeof linkFaultSchema>
 export type PartitionFault = v.InferOutput<typeof partitionFaultSchema>
@@ -117,33 +132,50 @@ export interface SandboxState {
   readonly operation: Operation | null
   /** PBFT: members that are proved to have lied, until they are trusted again. */
   readonly proven?: readonly string[]
-  /** PBFT: the file with the key that clients sign their commands with. Left out where they do not: the cluster is older than that. */
+  /**
+   * PBFT: the file with the key that clients sign their commands with. Left out where they do not: the cluster is older
+   * than that.
+   */
   readonly clientKeyFile?: string
   /** The file that clients prove with that they are clients of this cluster. */
   readonly credentialsFile: string
 }
 
 const hostText = v.pipe(v.string(), v.minLength(1), v.maxLength(1_024))
-/** A host as `ssh` knows it. `address` is the one that hosts use among themselves; left out: the one that SSH connects to. */
+/**
+ * A host as `ssh` knows it. `address` is the one that hosts use among themselves; left out: the one that SSH connects
+ * to.
+ */
 const hostSchema = v.object({ name: hostText, address: v.exactOptional(hostText) })
 
 /**
- * A change of the members. A new node is started by the console. A voter joins as a learner and votes once it has caught up; a learner stays one
- * until it is promoted; a witness votes and acknowledges from the beginning and keeps no data, and cannot become anything else.
+ * A change of the members. A new node is started by the console. A voter joins as a learner and votes once it has
+ * caught up; a learner stays one until it is promoted; a witness votes and acknowledges from the beginning and keeps no
+ * data, and cannot become anything else.
  */
 export const memberChangeSchema = v.variant('kind', [
-  v.object({ kind: v.literal('add'), /** Left out: a voter. */ member: v.exactOptional(v.picklist(MEMBER_KINDS)), host: v.exactOptional(hostSchema) }),
+  v.object({
+    kind: v.literal('add'),
+    /** Left out: a voter. */ member: v.exactOptional(v.picklist(MEMBER_KINDS)),
+    host: v.exactOptional(hostSchema),
+  }),
   v.object({ kind: v.literal('remove'), nodeId, acceptLoss }),
   /** A learner becomes a voter. */
   v.object({ kind: v.literal('promote'), nodeId }),
   /**
-   * A new node takes the place of a member and is of its kind: it catches up as a learner, then the group swaps the two in one step. Answers with the
-   * new node once that has joined; `sandbox.watch` tells the rest.
+   * A new node takes the place of a member and is of its kind: it catches up as a learner, then the group swaps the two
+   * in one step. Answers with the new node once that has joined; `sandbox.watch` tells the rest.
    */
-  v.object({ kind: v.literal('replace'), nodeId, acceptLoss, /** Left out: the host of the member that goes. */ host: v.exactOptional(hostSchema) }),
+  v.object({
+    kind: v.literal('replace'),
+    nodeId,
+    acceptLoss,
+    /** Left out: the host of the member that goes. */ host: v.exactOptional(hostSchema),
+  }),
   /**
-   * The same for a damaged member: what it held comes back from the others, and only where a quorum of them agrees. The new name matters: under the old
-   * one it would have forgotten how it voted. In PBFT, whose members are fixed, the same node comes back, and votes again when it cannot contradict itself.
+   * The same for a damaged member: what it held comes back from the others, and only where a quorum of them agrees. The
+   * new name matters: under the old one it would have forgotten how it voted. In PBFT, whose members are fixed, the
+   * same node comes back, and votes again when it cannot contradict itself.
    */
   v.object({ kind: v.literal('refill'), nodeId, acceptLoss }),
 ])
@@ -158,9 +190,28 @@ export interface ClusterRecovered extends MemberChanged {
   readonly losses?: Losses
 }
 
-const LIFE_ERRORS = ['port-in-use', 'no-space', 'start-failed', 'unreachable', ...REJECTED_CODES, 'log-corrupt', 'wrong-folder', 'not-a-sandbox'] as const
-/** `group-refused`: the group itself said no, and why. `unknown-outcome`: it was begun, and nobody said how it ended. */
-const CONTROL_ERRORS = ['group-refused', 'no-such-member', 'unknown-outcome', 'no-leader', 'protocol-unsupported', 'wrong-state', 'not-a-sandbox'] as const
+const LIFE_ERRORS = [
+  'port-in-use',
+  'no-space',
+  'start-failed',
+  'unreachable',
+  ...REJECTED_CODES,
+  'log-corrupt',
+  'wrong-folder',
+  'not-a-sandbox',
+] as const
+/**
+ * `group-refused`: the group itself said no, and why. `unknown-outcome`: it was begun, and nobody said how it ended.
+ */
+const CONTROL_ERRORS = [
+  'group-refused',
+  'no-such-member',
+  'unknown-outcome',
+  'no-leader',
+  'protocol-unsupported',
+  'wrong-state',
+  'not-a-sandbox',
+] as const
 
 const HOSTS_MAX = 64
 
@@ -176,7 +227,10 @@ const sshEntries = {
 
 const newClusterSchema = v.pipe(
   v.object({
-    name: clusterName, nodes: v.number(), protocol: v.exactOptional(v.picklist(PROTOCOL_NAMES)), options: v.exactOptional(protocolOptions),
+    name: clusterName,
+    nodes: v.number(),
+    protocol: v.exactOptional(v.picklist(PROTOCOL_NAMES)),
+    options: v.exactOptional(protocolOptions),
     /** Further members that only vote in the configuration group. Left out: none. */
     witnesses: v.exactOptional(v.number()),
     /** How many groups hold the data at first. Left out: one group for good. `checkShards` names the range. */
@@ -184,12 +238,21 @@ const newClusterSchema = v.pipe(
     commit: v.exactOptional(v.picklist(COMMIT_PROTOCOLS)),
     /** The members are dealt out to them in turn. Left out: this machine. */
     hosts: v.exactOptional(v.pipe(v.array(hostSchema), v.minLength(1), v.maxLength(HOSTS_MAX))),
-    /** The port of the first member on each host; further members there get the following ports. Left out: any free ports. */
+    /**
+     * The port of the first member on each host; further members there get the following ports. Left out: any free
+     * ports.
+     */
     port: v.exactOptional(memberPort),
     ...sshEntries,
   }),
-  v.check(({ nodes, protocol, shards }) => shards !== undefined || PROTOCOLS[protocol ?? 'raft'].sizes.includes(nodes), 'The protocol takes other numbers of nodes.'),
-  v.check(({ protocol, options }) => options === undefined || areOptionsOf(protocol ?? 'raft', options), 'The protocol has none of these options.'),
+  v.check(
+    ({ nodes, protocol, shards }) => shards !== undefined || PROTOCOLS[protocol ?? 'raft'].sizes.includes(nodes),
+    'The protocol takes other numbers of nodes.',
+  ),
+  v.check(
+    ({ protocol, options }) => options === undefined || areOptionsOf(protocol ?? 'raft', options),
+    'The protocol has none of these options.',
+  ),
 )
 export type NewCluster = v.InferOutput<typeof newClusterSchema>
 
@@ -209,10 +272,14 @@ export const sandboxContract = {
     CREATE_TIMEOUT_MS,
   ),
   /**
-   * Goes to all hosts of a cluster with what somebody allows beforehand. `sshConfig`: the cluster is reached by this configuration from now on. Fails
-   * if no host is reached.
+   * Goes to all hosts of a cluster with what somebody allows beforehand. `sshConfig`: the cluster is reached by this
+   * configuration from now on. Fails if no host is reached.
    */
-  'sandbox.reach': call<null>()(v.object({ clusterId, ...sshEntries }), ['not-a-sandbox', ...REACH_CODES, ...ENTER_CODES, ...LIFE_ERRORS], CREATE_TIMEOUT_MS),
+  'sandbox.reach': call<null>()(
+    v.object({ clusterId, ...sshEntries }),
+    ['not-a-sandbox', ...REACH_CODES, ...ENTER_CODES, ...LIFE_ERRORS],
+    CREATE_TIMEOUT_MS,
+  ),
   /** Answers for a sharded cluster once its groups take writes, as `sandbox.create` does. */
   'sandbox.start': call<null>()(v.object({ clusterId }), LIFE_ERRORS),
   /** Asks its hosts now whether another console has started it. Starts no member. */
@@ -226,39 +293,84 @@ export const sandboxContract = {
     ['wrong-state', 'unsupported', ...LIFE_ERRORS],
   ),
   /** Makes a member of a PBFT cluster lie to the others, or be honest again. */
-  'sandbox.lie': call<null>()(v.object({ clusterId, nodeId, behaviour: v.picklist(BEHAVIOURS) }), ['wrong-state', 'protocol-unsupported', 'not-a-sandbox']),
+  'sandbox.lie': call<null>()(v.object({ clusterId, nodeId, behaviour: v.picklist(BEHAVIOURS) }), [
+    'wrong-state',
+    'protocol-unsupported',
+    'not-a-sandbox',
+  ]),
   /** Forgets what was proved against a member of a PBFT cluster: it counts for the margin again. */
   'sandbox.trust': call<null>()(v.object({ clusterId, nodeId }), ['wrong-state', 'not-a-sandbox']),
-  /** `not-caught-up` is told by `sandbox.watch` alone. A host that is new to the cluster is reached as at `sandbox.create`. */
+  /**
+   * `not-caught-up` is told by `sandbox.watch` alone. A host that is new to the cluster is reached as at
+   * `sandbox.create`.
+   */
   'sandbox.member': call<MemberChanged>()(
     v.object({ clusterId, change: memberChangeSchema, ...sshEntries }),
     ['too-many', 'not-caught-up', 'may-lose-writes', ...REACH_CODES, ...ENTER_CODES, ...CONTROL_ERRORS, ...LIFE_ERRORS],
     CREATE_TIMEOUT_MS,
   ),
-  /** To the most up-to-date voter where `to` is null. Answers once another leads. `group`: of a sharded cluster; 0 or left out: its configuration group. */
-  'sandbox.transfer': call<null>()(v.object({ clusterId, to: v.nullable(nodeId), group: v.exactOptional(shardGroupId) }), CONTROL_ERRORS),
+  /**
+   * To the most up-to-date voter where `to` is null. Answers once another leads. `group`: of a sharded cluster; 0 or
+   * left out: its configuration group.
+   */
+  'sandbox.transfer': call<null>()(
+    v.object({ clusterId, to: v.nullable(nodeId), group: v.exactOptional(shardGroupId) }),
+    CONTROL_ERRORS,
+  ),
   /**
    * Goes on without a majority that is lost for good, led by the node that holds the most. What only the lost members
    * held is lost. `name` repeats the name of the cluster.
    */
-  'sandbox.recover': call<ClusterRecovered>()(v.object({ clusterId, name: v.string() }), ['name-mismatch', 'still-quorate', ...CONTROL_ERRORS, ...LIFE_ERRORS], CREATE_TIMEOUT_MS),
-  /** Brings a cluster back whose terms or ballots are used up, so that nobody can be elected. All members must answer. `name` repeats its name. */
-  'sandbox.restartTerms': call<null>()(v.object({ clusterId, name: v.string() }), ['name-mismatch', 'nothing-to-do', 'wrong-state', 'protocol-unsupported', 'not-a-sandbox', ...LIFE_ERRORS]),
+  'sandbox.recover': call<ClusterRecovered>()(
+    v.object({ clusterId, name: v.string() }),
+    ['name-mismatch', 'still-quorate', ...CONTROL_ERRORS, ...LIFE_ERRORS],
+    CREATE_TIMEOUT_MS,
+  ),
+  /**
+   * Brings a cluster back whose terms or ballots are used up, so that nobody can be elected. All members must answer.
+   * `name` repeats its name.
+   */
+  'sandbox.restartTerms': call<null>()(v.object({ clusterId, name: v.string() }), [
+    'name-mismatch',
+    'nothing-to-do',
+    'wrong-state',
+    'protocol-unsupported',
+    'not-a-sandbox',
+    ...LIFE_ERRORS,
+  ]),
   /** What `sandbox.setOptions` would do. Changes nothing. What is left out stays as it is. */
-  'sandbox.planOptions': call<OptionsPlan>()(v.object({ clusterId, options: protocolOptions }), ['protocol-unsupported', 'not-a-sandbox']),
+  'sandbox.planOptions': call<OptionsPlan>()(v.object({ clusterId, options: protocolOptions }), [
+    'protocol-unsupported',
+    'not-a-sandbox',
+  ]),
   /**
-   * Remembers the options. In a running cluster the members are then restarted one at a time, which `sandbox.watch` tells; it answers once that has
-   * begun. With nothing new it goes on with the members that still run with older values.
+   * Remembers the options. In a running cluster the members are then restarted one at a time, which `sandbox.watch`
+   * tells; it answers once that has begun. With nothing new it goes on with the members that still run with older
+   * values.
    */
-  'sandbox.setOptions': call<OptionsPlan>()(v.object({ clusterId, options: protocolOptions }), [...OPTIONS_REFUSALS, 'protocol-unsupported', ...LIFE_ERRORS]),
+  'sandbox.setOptions': call<OptionsPlan>()(v.object({ clusterId, options: protocolOptions }), [
+    ...OPTIONS_REFUSALS,
+    'protocol-unsupported',
+    ...LIFE_ERRORS,
+  ]),
   /**
-   * Ends a change of the options or a replacement as soon as nothing would be left half done. Members that were restarted keep the new options, and so
-   * does whatever is started later. A new node that still catches up is taken back. So are moves of slots that have not ended.
+   * Ends a change of the options or a replacement as soon as nothing would be left half done. Members that were
+   * restarted keep the new options, and so does whatever is started later. A new node that still catches up is taken
+   * back. So are moves of slots that have not ended.
    */
-  'sandbox.cancel': call<null>()(v.object({ clusterId, kind: v.picklist(CANCELLABLE) }), ['wrong-state', 'not-a-sandbox']),
-  /** Restarts, one at a time, the members whose program is older than this console's; refuses if one is newer. Answers once that has begun. */
+  'sandbox.cancel': call<null>()(v.object({ clusterId, kind: v.picklist(CANCELLABLE) }), [
+    'wrong-state',
+    'not-a-sandbox',
+  ]),
+  /**
+   * Restarts, one at a time, the members whose program is older than this console's; refuses if one is newer. Answers
+   * once that has begun.
+   */
   'sandbox.upgrade': call<null>()(v.object({ clusterId }), [...OPTIONS_REFUSALS, ...LIFE_ERRORS]),
-  'sandbox.addFault': call<{ readonly faultId: string }>()(v.object({ clusterId, fault: faultSchema }), ['not-a-sandbox', 'too-many']),
+  'sandbox.addFault': call<{ readonly faultId: string }>()(v.object({ clusterId, fault: faultSchema }), [
+    'not-a-sandbox',
+    'too-many',
+  ]),
   /** Undoes one fault: a link is restored, a killed or stopped node is started, a paused one resumed. */
   'sandbox.removeFault': call<null>()(v.object({ clusterId, faultId: v.string() }), LIFE_ERRORS),
   'sandbox.healAll': call<null>()(v.object({ clusterId }), LIFE_ERRORS),

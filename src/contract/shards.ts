@@ -14,8 +14,10 @@ export const SHARDS_MAX = GROUPS_MAX
 export const SHARD_NODES_MIN = REPLICAS
 export const SHARD_NODES_MAX = 9
 export const COMMIT_PROTOCOLS = ['two-phase', 'three-phase'] as const satisfies readonly ShardTable['commit'][]
-export const THREE_PHASE_WARNING = 'Three-phase commit is for learning. During a partition, one group may commit what another aborts.'
-export const EVEN_ALREADY = 'Nothing to balance: no group has more slots than the bound, and replicas and leaders are spread.'
+export const THREE_PHASE_WARNING =
+  'Three-phase commit is for learning. During a partition, one group may commit what another aborts.'
+export const EVEN_ALREADY =
+  'Nothing to balance: no group has more slots than the bound, and replicas and leaders are spread.'
 
 export interface ShardedShape {
   readonly protocol: ProtocolName
@@ -28,23 +30,52 @@ export interface ShardedShape {
 }
 
 /** Refuses a sharded cluster that cannot work, and names the valid range. */
-export function checkShards({ protocol, nodes, shards, commit, options, isOnHosts }: ShardedShape): Result<undefined, 'invalid-input'> {
+export function checkShards({
+  protocol,
+  nodes,
+  shards,
+  commit,
+  options,
+  isOnHosts,
+}: ShardedShape): Result<undefined, 'invalid-input'> {
   const refused = (message: string, hint: string) => fail('invalid-input', message, hint)
-  if (shards === undefined) return commit === undefined ? ok() : refused('Only a sharded cluster has a commit protocol.', `Give it from 1 to ${SHARDS_MAX} shards.`)
-  if (!Number.isInteger(shards) || shards < 1 || shards > SHARDS_MAX) return refused('A cluster cannot have this number of shards.', `Give shards a number from 1 to ${SHARDS_MAX}.`)
-  if (PROTOCOLS[protocol].mayShard !== true) return refused(`A ${PROTOCOLS[protocol].title} cluster cannot have shards: they are Raft groups.`, 'Choose the protocol raft, or leave the shards out.')
+  if (shards === undefined)
+    return commit === undefined
+      ? ok()
+      : refused('Only a sharded cluster has a commit protocol.', `Give it from 1 to ${SHARDS_MAX} shards.`)
+  if (!Number.isInteger(shards) || shards < 1 || shards > SHARDS_MAX)
+    return refused('A cluster cannot have this number of shards.', `Give shards a number from 1 to ${SHARDS_MAX}.`)
+  if (PROTOCOLS[protocol].mayShard !== true)
+    return refused(
+      `A ${PROTOCOLS[protocol].title} cluster cannot have shards: they are Raft groups.`,
+      'Choose the protocol raft, or leave the shards out.',
+    )
   if (!Number.isInteger(nodes) || nodes < SHARD_NODES_MIN || nodes > SHARD_NODES_MAX) {
-    return refused(`A sharded cluster cannot have ${nodes} ${nodes === 1 ? 'node' : 'nodes'}.`, `Give nodes a number from ${SHARD_NODES_MIN} to ${SHARD_NODES_MAX}.`)
+    return refused(
+      `A sharded cluster cannot have ${nodes} ${nodes === 1 ? 'node' : 'nodes'}.`,
+      `Give nodes a number from ${SHARD_NODES_MIN} to ${SHARD_NODES_MAX}.`,
+    )
   }
-  if (commit === 'three-phase' && isOnHosts) return refused(`${THREE_PHASE_WARNING} So only local clusters have it.`, 'Choose two-phase, or leave the hosts out.')
+  if (commit === 'three-phase' && isOnHosts)
+    return refused(
+      `${THREE_PHASE_WARNING} So only local clusters have it.`,
+      'Choose two-phase, or leave the hosts out.',
+    )
   return checkShardOptions(options)
 }
 
 /** The options that a cluster takes. A sharded one has no `prefer`: its table names the leader of each group. */
-export const optionsOffered = (protocol: ProtocolName, isSharded: boolean): readonly OptionName[] => optionNames(protocol).filter((name) => !isSharded || name !== 'prefer')
+export const optionsOffered = (protocol: ProtocolName, isSharded: boolean): readonly OptionName[] =>
+  optionNames(protocol).filter((name) => !isSharded || name !== 'prefer')
 
 export function checkShardOptions({ prefer = [] }: ProtocolOptions = {}): Result<undefined, 'invalid-input'> {
-  return prefer.length === 0 ? ok() : fail('invalid-input', 'A sharded cluster has no option prefer: each group has its own leader.', 'Use `quorate cluster transfer NODE --group GROUP`.')
+  return prefer.length === 0
+    ? ok()
+    : fail(
+        'invalid-input',
+        'A sharded cluster has no option prefer: each group has its own leader.',
+        'Use `quorate cluster transfer NODE --group GROUP`.',
+      )
 }
 
 export const shardGroupId = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
@@ -99,8 +130,17 @@ export interface ShardsPlan {
   readonly added: readonly { readonly group: number; readonly members: readonly string[] }[]
   readonly removed: readonly number[]
   /** `bytes` are estimated from the size of the source; null if that is not known. */
-  readonly moves: readonly { readonly slots: SlotRanges; readonly from: number; readonly to: number; readonly bytes: number | null }[]
-  readonly replicas: readonly { readonly group: number; readonly from: readonly string[]; readonly to: readonly string[] }[]
+  readonly moves: readonly {
+    readonly slots: SlotRanges
+    readonly from: number
+    readonly to: number
+    readonly bytes: number | null
+  }[]
+  readonly replicas: readonly {
+    readonly group: number
+    readonly from: readonly string[]
+    readonly to: readonly string[]
+  }[]
   readonly leaders: readonly { readonly group: number; readonly to: string }[]
   /** How many slots move, and how many bytes are copied, those of replicas included. */
   readonly slots: number
@@ -143,8 +183,22 @@ export const shardsContract = {
   'shards.state': call<ShardsState>()(v.object({ clusterId }), ERRORS),
   /** Returns what `shards.change` would do. Changes nothing. */
   'shards.plan': call<ShardsPlan>()(v.object({ clusterId, change: shardChangeSchema }), ERRORS),
-  /** Answers once the table has the change. The members carry it out, and `sandbox.watch` reports how far they are. `sandbox.cancel` takes it back. */
-  'shards.change': call<ShardsPlan>()(v.object({ clusterId, change: shardChangeSchema }), [...ERRORS, ...PLAN_REFUSALS, 'group-refused', 'no-such-member', 'unknown-outcome', 'port-in-use', 'no-space', 'start-failed', 'unreachable', ...REJECTED_CODES]),
+  /**
+   * Answers once the table has the change. The members carry it out, and `sandbox.watch` reports how far they are.
+   * `sandbox.cancel` takes it back.
+   */
+  'shards.change': call<ShardsPlan>()(v.object({ clusterId, change: shardChangeSchema }), [
+    ...ERRORS,
+    ...PLAN_REFUSALS,
+    'group-refused',
+    'no-such-member',
+    'unknown-outcome',
+    'port-in-use',
+    'no-space',
+    'start-failed',
+    'unreachable',
+    ...REJECTED_CODES,
+  ]),
   /** Returns what `sandbox.recover` would give up. Changes nothing. */
   'shards.losses': call<Losses>()(v.object({ clusterId }), ERRORS),
 } as const

@@ -38,18 +38,34 @@ export const isInForce = ({ fromMs, untilMs }: Silence, atMs: number): boolean =
 /** A silence that was planned ahead is a maintenance window. */
 export const isMaintenance = ({ fromMs, createdAtMs }: Silence): boolean => fromMs > createdAtMs
 
-export type Silenceable = Pick<AlertState, 'clusterId' | 'nodeId' | 'peerId' | 'members'> & { readonly code: string | null }
+export type Silenceable = Pick<AlertState, 'clusterId' | 'nodeId' | 'peerId' | 'members'> & {
+  readonly code: string | null
+}
 
 /**
- * Returns until when silences quiet an alert, or null if it rings. A link is quiet with either of its ends. An alert about several members is
- * quiet only with all of them: work on one member must not hide that a second one is cut off too.
+ * Returns until when silences quiet an alert, or null if it rings. A link is quiet with either of its ends. An alert
+ * about several members is quiet only with all of them: work on one member must not hide that a second one is cut off
+ * too.
  */
-export function quietUntilMs(silences: readonly (SilenceScope & Pick<Silence, 'untilMs'>)[], alert: Silenceable): number | null {
-  const fitting = silences.filter((each) => (each.clusterId ?? alert.clusterId) === alert.clusterId && (each.rule ?? alert.code) === alert.code)
-  const latest = (fits: (members: readonly string[]) => boolean): number => Math.max(0, ...fitting.flatMap((each) => (fits(each.members) ? [each.untilMs] : [])))
-  const ends = membersOf(alert).map(({ id, name }) => latest((members) => members.includes(id) || members.includes(name)))
+export function quietUntilMs(
+  silences: readonly (SilenceScope & Pick<Silence, 'untilMs'>)[],
+  alert: Silenceable,
+): number | null {
+  const fitting = silences.filter(
+    (each) => (each.clusterId ?? alert.clusterId) === alert.clusterId && (each.rule ?? alert.code) === alert.code,
+  )
+  const latest = (fits: (members: readonly string[]) => boolean): number =>
+    Math.max(0, ...fitting.flatMap((each) => (fits(each.members) ? [each.untilMs] : [])))
+  const ends = membersOf(alert).map(({ id, name }) =>
+    latest((members) => members.includes(id) || members.includes(name)),
+  )
   const ofMembers = alert.peerId === null && ends.length > 0 ? [Math.min(...ends)] : ends
-  return Math.max(latest((members) => members.length === 0), ...ofMembers) || null
+  return (
+    Math.max(
+      latest((members) => members.length === 0),
+      ...ofMembers,
+    ) || null
+  )
 }
 
 export const silencesContract = {

@@ -52,7 +52,16 @@ export const settingsSchema = v.object({
 export type Settings = v.InferOutput<typeof settingsSchema>
 
 export const SETTINGS_DEFAULTS: Settings = {
-  theme: 'system', language: 'system', retentionDays: 30, pollIntervalMs: 500, notifications: true, resumeSandboxes: true, zones: {}, updatesUrl: '', nodeFile: '', metrics: null,
+  theme: 'system',
+  language: 'system',
+  retentionDays: 30,
+  pollIntervalMs: 500,
+  notifications: true,
+  resumeSandboxes: true,
+  zones: {},
+  updatesUrl: '',
+  nodeFile: '',
+  metrics: null,
 }
 
 /** The first flight of one end of a TLS handshake. */
@@ -61,11 +70,15 @@ interface Flight {
   readonly keyShareBytes: number
 }
 
-/** A TLS handshake of the console with itself, with one group for the key exchange. `unsupported`: its runtime lacks the group. */
+/**
+ * A TLS handshake of the console with itself, with one group for the key exchange. `unsupported`: its runtime lacks the
+ * group.
+ */
 export type Handshake = { readonly group: string } & (
   | { readonly state: 'done'; readonly client: Flight; readonly server: Flight; readonly tookMs: number }
   | { readonly state: 'unsupported' }
-  | { readonly state: 'failed'; readonly message: string })
+  | { readonly state: 'failed'; readonly message: string }
+)
 
 export const systemContract = {
   'system.handshakes': call<readonly Handshake[]>()(v.object({}), []),

@@ -1,4 +1,7 @@
-/** Transactions and sagas that the window runs, given as the JSON that `quorate data` takes. Values pass through the console, and are never recorded. */
+/**
+ * Transactions and sagas that the window runs, given as the JSON that `quorate data` takes. Values pass through the
+ * console, and are never recorded.
+ */
 import * as v from 'valibot'
 import { REQUEST_CHARACTERS_MAX } from '../core/shards'
 import { call } from './define'
@@ -29,7 +32,14 @@ export interface SagaResult {
 }
 
 const request = v.object({ clusterId, text: v.pipe(v.string(), v.maxLength(REQUEST_CHARACTERS_MAX)) })
-const ERRORS = ['not-a-sandbox', 'not-running', 'needs-agreement', 'protocol-unsupported', 'no-leader', 'group-refused'] as const
+const ERRORS = [
+  'not-a-sandbox',
+  'not-running',
+  'needs-agreement',
+  'protocol-unsupported',
+  'no-leader',
+  'group-refused',
+] as const
 
 /** Text that cannot be read fails with `invalid-input`, the line, and what was expected there. */
 export const transactionsContract = {

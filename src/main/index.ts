@@ -1,4 +1,7 @@
-/** The desktop app: what has to happen before Electron is ready, in its order, and the events of its life. In a package, also the way to the command line. */
+/**
+ * The desktop app: what has to happen before Electron is ready, in its order, and the events of its life. In a package,
+ * also the way to the command line.
+ */
 import { chmodSync, mkdirSync } from 'node:fs'
 import path from 'node:path'
 import { app, dialog } from 'electron'
@@ -23,7 +26,10 @@ function prepareDataDirectory(wanted: string | null): string {
     mkdirSync(directory, { recursive: true, mode: 0o700 })
     chmodSync(directory, 0o700)
   } catch (error) {
-    dialog.showErrorBox('Quorate', `The data folder ${directory} cannot be used: ${error instanceof Error ? error.message : String(error)}`)
+    dialog.showErrorBox(
+      'Quorate',
+      `The data folder ${directory} cannot be used: ${error instanceof Error ? error.message : String(error)}`,
+    )
     app.exit(EXIT_NO_DATA_FOLDER)
   }
   // The lock of the single instance lies in here too: one app for each data folder.
@@ -45,7 +51,10 @@ function endOnBrokenInvariants(log: ErrorLog): void {
 
 /** The page loads nothing from a network, so a process for that guards nothing (ADR 26). */
 function runNetworkInMain({ commandLine } = app): void {
-  commandLine.appendSwitch('enable-features', [commandLine.getSwitchValue('enable-features'), 'NetworkServiceInProcess2'].filter(Boolean).join())
+  commandLine.appendSwitch(
+    'enable-features',
+    [commandLine.getSwitchValue('enable-features'), 'NetworkServiceInProcess2'].filter(Boolean).join(),
+  )
 }
 
 function refuse(why: string, exitCode: number): void {
@@ -53,7 +62,10 @@ function refuse(why: string, exitCode: number): void {
   app.exit(exitCode)
 }
 
-const hasDisplay = (): boolean => process.platform !== 'linux' || ['DISPLAY', 'WAYLAND_DISPLAY'].some((name) => process.env[name]) || ['ozone-platform', 'display'].some((name) => app.commandLine.hasSwitch(name))
+const hasDisplay = (): boolean =>
+  process.platform !== 'linux' ||
+  ['DISPLAY', 'WAYLAND_DISPLAY'].some((name) => process.env[name]) ||
+  ['ozone-platform', 'display'].some((name) => app.commandLine.hasSwitch(name))
 
 function runDesktop(): void {
   const { dataDirectory: wanted, firstCluster } = readArguments(process.argv.slice(1), process.cwd())
@@ -79,7 +91,12 @@ function runDesktop(): void {
   // `ready` is held back until this module is evaluated, so it must not be awaited at its top level.
   void app.whenReady().then(() => {
     // A link starts no cluster, not even the first one.
-    const desktop = new Desktop({ out: path.join(import.meta.dirname, '..'), dataDirectory, firstCluster: firstCluster && firstLink === null, log })
+    const desktop = new Desktop({
+      out: path.join(import.meta.dirname, '..'),
+      dataDirectory,
+      firstCluster: firstCluster && firstLink === null,
+      log,
+    })
     openLink = (link) => (link === null ? desktop.show() : desktop.openLink(link))
     app.on('second-instance', (_event, argv) => openLink(linkAmong(argv)))
     app.on('activate', () => desktop.show())
@@ -94,7 +111,12 @@ function runDesktop(): void {
 
 const debugSwitch = isPackaged ? DEBUG_SWITCHES.find((name) => app.commandLine.hasSwitch(name)) : undefined
 const role = roleOf(isPackaged ? process.argv.slice(1) : [])
-if (debugSwitch !== undefined) refuse(`Quorate does not start with --${debugSwitch}: it would let other programs control it.`, EXIT_REFUSED)
+if (debugSwitch !== undefined)
+  refuse(`Quorate does not start with --${debugSwitch}: it would let other programs control it.`, EXIT_REFUSED)
 else if (role.kind !== 'window') await runInTerminal(path.join(import.meta.dirname, `${role.kind}.js`), role.words)
 else if (hasDisplay()) runDesktop()
-else refuse('✗ There is no display for the window.\n  What to do: run `quorate serve` for a browser, or see `quorate --help`.', EXIT_USAGE)
+else
+  refuse(
+    '✗ There is no display for the window.\n  What to do: run `quorate serve` for a browser, or see `quorate --help`.',
+    EXIT_USAGE,
+  )

@@ -7,8 +7,14 @@ ipcRenderer.on(DESKTOP_CHANNELS.port, (event) => {
   window.postMessage(PORT_MESSAGE, window.location.origin, [...event.ports])
 })
 
-/** A notification or a link may open the window: then its message comes before the page listens. Returns how the page begins to listen. */
-function heldBack<Values extends unknown[]>(channel: string, read: (...given: unknown[]) => Values | null): (listener: (...values: Values) => void) => void {
+/**
+ * A notification or a link may open the window: then its message comes before the page listens. Returns how the page
+ * begins to listen.
+ */
+function heldBack<Values extends unknown[]>(
+  channel: string,
+  read: (...given: unknown[]) => Values | null,
+): (listener: (...values: Values) => void) => void {
   let early: Values | null = null
   let hear = (...values: Values): void => void (early = values)
   ipcRenderer.on(channel, (_event, ...given: unknown[]) => {
@@ -27,7 +33,9 @@ const api: DesktopApi = {
   saveFile: (suggestedName, content) => ipcRenderer.invoke(DESKTOP_CHANNELS.saveFile, { suggestedName, content }),
   openTextFile: (title) => ipcRenderer.invoke(DESKTOP_CHANNELS.openTextFile, { title }),
   connect: () => ipcRenderer.send(DESKTOP_CHANNELS.connect),
-  onShowCluster: heldBack<[string, string | null]>(DESKTOP_CHANNELS.showCluster, (clusterId, incidentId) => (typeof clusterId === 'string' ? [clusterId, typeof incidentId === 'string' ? incidentId : null] : null)),
+  onShowCluster: heldBack<[string, string | null]>(DESKTOP_CHANNELS.showCluster, (clusterId, incidentId) =>
+    typeof clusterId === 'string' ? [clusterId, typeof incidentId === 'string' ? incidentId : null] : null,
+  ),
   onOpenLink: heldBack<[string]>(DESKTOP_CHANNELS.openLink, (link) => (typeof link === 'string' ? [link] : null)),
 }
 contextBridge.exposeInMainWorld(DESKTOP_API, api)

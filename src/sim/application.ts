@@ -1,6 +1,6 @@
 /**
- * The real state machine, with a count of the commands it has applied: the count goes along in its snapshots. What is applied tentatively
- * counts, and is told, when it is decided.
+ * The real state machine, with a count of the commands it has applied: the count goes along in its snapshots. What is
+ * applied tentatively counts, and is told, when it is decided.
  */
 import { fail, type Result } from '../core/base'
 import { ReplicatedMachine, Revocable, type StateMachine, type TentativeExecution } from '../core/statemachine'
@@ -38,7 +38,12 @@ export class CountedMachine implements StateMachine {
   /** The lowest bit of the next command flips before it is applied. */
   isFlippingNext = false
 
-  constructor(options: CountedOptions, onApplied: OnApplied, onRestored: (order: number) => void, onSnapshot: () => void) {
+  constructor(
+    options: CountedOptions,
+    onApplied: OnApplied,
+    onRestored: (order: number) => void,
+    onSnapshot: () => void,
+  ) {
     this.#onSnapshot = onSnapshot
     this.#machine = new ReplicatedMachine({ sessionsMax: options.sessionsMax, endedMax: options.endedMax ?? ENDED_MAX })
     const { onUndone } = options
@@ -72,7 +77,9 @@ export class CountedMachine implements StateMachine {
   }
 
   apply(command: Uint8Array): Uint8Array {
-    const reply = this.#inner.apply(this.isFlippingNext ? command.map((byte, i) => (i === command.length - 1 ? byte ^ 1 : byte)) : command)
+    const reply = this.#inner.apply(
+      this.isFlippingNext ? command.map((byte, i) => (i === command.length - 1 ? byte ^ 1 : byte)) : command,
+    )
     this.isFlippingNext = false
     this.order++
     this.#onApplied(this.order, command, reply, () => this.hash())

@@ -27,7 +27,8 @@ export class Checks {
   /** `world.nodes` grows when a node runs for the first time. */
   begin(world: World, isWatched: (name: string) => boolean): void {
     for (const invariant of this.#cluster.adapter.invariants) {
-      if (isWatched(invariant.name)) this.#checks.push({ name: invariant.name, source: invariant.source, check: invariant.begin(world) })
+      if (isWatched(invariant.name))
+        this.#checks.push({ name: invariant.name, source: invariant.source, check: invariant.begin(world) })
     }
   }
 
@@ -47,10 +48,24 @@ export class Checks {
   told(node: SimulatedNode, event: MachineEvent): void {
     const source = 'docs/simulator.md, what is always checked'
     if (event.kind === 'forgot' && !node.isDamaged) {
-      this.#cluster.fail({ invariant: 'Durability', source, message: `${node.id} has lost entry ${event.index}, which it had acknowledged.` }, node.id)
+      this.#cluster.fail(
+        {
+          invariant: 'Durability',
+          source,
+          message: `${node.id} has lost entry ${event.index}, which it had acknowledged.`,
+        },
+        node.id,
+      )
     }
     if (event.kind === 'misbehaviour' && !node.isByzantine && !this.#cluster.node(event.nodeId).isByzantine) {
-      this.#cluster.fail({ invariant: 'No False Accusation', source, message: `${node.id} says of ${event.nodeId}, which is correct: ${event.what}` }, node.id)
+      this.#cluster.fail(
+        {
+          invariant: 'No False Accusation',
+          source,
+          message: `${node.id} says of ${event.nodeId}, which is correct: ${event.what}`,
+        },
+        node.id,
+      )
     }
   }
 

@@ -1,4 +1,7 @@
-/** The simulated nodes and what passes between them. Carries out what the queue holds; knows nothing of faults, clients or phases. */
+/**
+ * The simulated nodes and what passes between them. Carries out what the queue holds; knows nothing of faults, clients
+ * or phases.
+ */
 import { AssertionError, present } from '../core/base'
 import type { MachineEvent } from '../core/machine'
 import type { MemberClaim } from '../core/observation'
@@ -63,7 +66,9 @@ export class Cluster {
   violation: Violation | null = null
   nowMs = 0
   /** A fault does what it is there for: the ledger counts it by what the cluster is busy with. */
-  readonly struck = (kind: FaultKind): void => { this.trace.faultBegan(kind, this.phases.occupation.now(this.nowMs)) }
+  readonly struck = (kind: FaultKind): void => {
+    this.trace.faultBegan(kind, this.phases.occupation.now(this.nowMs))
+  }
   readonly #post: Post
   /** Whose code runs in the present event. */
   #busy: SimulatedNode
@@ -88,20 +93,39 @@ export class Cluster {
 
   /** Starts the founders. Invariants begin when all of them are there and none has done anything yet. */
   found(): void {
-    for (const node of this.nodes) if (node.index < this.plan.nodes || this.configuration?.witnesses.includes(node.id)) this.start(node)
+    for (const node of this.nodes)
+      if (node.index < this.plan.nodes || this.configuration?.witnesses.includes(node.id)) this.start(node)
     this.checks.begin({ nodes: this.#started, configuration: this.configuration }, (name) => isWatched(this.plan, name))
     this.#isFounded = true
-    for (const node of this.#started) this.#guarded(node, () => { this.settle(node) })
+    for (const node of this.#started)
+      this.#guarded(node, () => {
+        this.settle(node)
+      })
   }
 
   #makeNode(id: string, index: number, copy: number): SimulatedNode {
     const { plan } = this
     const name = copy === 0 ? id : `${id} twin`
     const isByzantine = plan.byzantine.some((each) => each.node === id)
-    const node = new SimulatedNode(id, index, copy, isByzantine, streamOf(plan.seed, `node ${name}`), (self) => new SimulatedDisk(
-      name, plan.disk, streamOf(plan.seed, `disk ${name}`), () => this.nowMs,
-      (atMs, run) => { this.queue.push(atMs, EVENTS.disk, self, self.incarnation, 0, '', run) }, this.struck, this.adapter.segmentBytes?.(plan),
-    ))
+    const node = new SimulatedNode(
+      id,
+      index,
+      copy,
+      isByzantine,
+      streamOf(plan.seed, `node ${name}`),
+      (self) =>
+        new SimulatedDisk(
+          name,
+          plan.disk,
+          streamOf(plan.seed, `disk ${name}`),
+          () => this.nowMs,
+          (atMs, run) => {
+            this.queue.push(atMs, EVENTS.disk, self, self.incarnation, 0, '', run)
+          },
+          this.struck,
+          this.adapter.segmentBytes?.(plan),
+        ),
+    )
     const clock = plan.clocks.find((each) => each.node === id)
     node.rate = clock?.rate ?? 1
     node.silentUntilMs = clock?.skewMs ?? 0
@@ -126,7 +150,9 @@ export class Cluster {
 
   callIn(node: SimulatedNode, atMs: number, run: () => void): void {
     const { incarnation } = node
-    this.queue.push(quantise(atMs), EVENTS.request, node, 0, 0, '', () => { if (node.incarnation === incarnation) run() })
+    this.queue.push(quantise(atMs), EVENTS.request, node, 0, 0, '', () => {
+      if (node.incarnation === incarnation) run()
+    })
   }
 
   /** Carries out one event of the queue. */
@@ -143,12 +169,18 @@ export class Cluster {
 
   #dispatch(node: SimulatedNode, event: Scheduled<SimulatedNode>): void {
     switch (event.kind) {
-      case EVENTS.deliver: return this.#deliver(node, event)
-      case EVENTS.tick: return this.#tick(node, event.a)
-      case EVENTS.turn: return this.#planned(node, event.a)
-      case EVENTS.disk: return this.#diskDone(node, event.a, event.data as () => void)
-      case EVENTS.request: return this.request(node, event.data as (node: SimulatedNode) => void)
-      default: return undefined
+      case EVENTS.deliver:
+        return this.#deliver(node, event)
+      case EVENTS.tick:
+        return this.#tick(node, event.a)
+      case EVENTS.turn:
+        return this.#planned(node, event.a)
+      case EVENTS.disk:
+        return this.#diskDone(node, event.a, event.data as () => void)
+      case EVENTS.request:
+        return this.request(node, event.data as (node: SimulatedNode) => void)
+      default:
+        return undefined
     }
   }
 
@@ -167,14 +199,23 @@ export class Cluster {
     if (!node.isByzantine) {
       const isAssertion = error instanceof AssertionError
       const where = isAssertion ? '' : ` ${(error.stack ?? '').split('\n')[1]?.trim() ?? ''}`
-      this.fail({ invariant: isAssertion ? 'Assertion' : 'No Exception', source: 'the code itself', message: `${node.id}: ${error.message}${where}` }, node.id)
+      this.fail(
+        {
+          invariant: isAssertion ? 'Assertion' : 'No Exception',
+          source: 'the code itself',
+          message: `${node.id}: ${error.message}${where}`,
+        },
+        node.id,
+      )
     }
     this.crash(node, error.message)
   }
 
   start(node: SimulatedNode): void {
     if (node.isUp || node.isRotten || node.isGone) return
-    this.#guarded(node, () => { this.#start(node) })
+    this.#guarded(node, () => {
+      this.#start(node)
+    })
   }
 
   #start(node: SimulatedNode): void {
@@ -184,7 +225,9 @@ export class Cluster {
     if (!recovered.ok) return this.#rotten(node, recovered.error.message)
     const { incarnation } = node
     const application = this.#states.newApplication(node)
-    const opened = openDriver(this, node, application, recovered.value, (event) => { if (node.incarnation === incarnation) this.#event(node, event) })
+    const opened = openDriver(this, node, application, recovered.value, (event) => {
+      if (node.incarnation === incarnation) this.#event(node, event)
+    })
     if (!opened.ok) return this.#rotten(node, opened.error.message)
     node.isUp = true
     node.driver = opened.value
@@ -209,7 +252,14 @@ export class Cluster {
     this.trace.did('corruption-found')
     this.trace.tell({ kind: 'rotten', atMs: this.nowMs, node: node.id, why })
     if (!node.isDamaged && !node.isByzantine) {
-      this.fail({ invariant: 'Crash Recovery', source: 'docs/simulator.md, what is always checked', message: `${node.id} does not start on an undamaged disk: ${why}` }, node.id)
+      this.fail(
+        {
+          invariant: 'Crash Recovery',
+          source: 'docs/simulator.md, what is always checked',
+          message: `${node.id} does not start on an undamaged disk: ${why}`,
+        },
+        node.id,
+      )
     }
   }
 
@@ -234,7 +284,8 @@ export class Cluster {
   resume(node: SimulatedNode): void {
     if (!node.isPaused) return
     node.isPaused = false
-    if (this.nodes.some((other) => other.isUp && other.machine.status().term > node.machine.status().term)) this.trace.did('pause-over-election')
+    if (this.nodes.some((other) => other.isUp && other.machine.status().term > node.machine.status().term))
+      this.trace.did('pause-over-election')
     this.#guarded(node, () => {
       const ticks = Math.min(TICKS_AT_ONCE_MAX, node.missedTicks)
       node.missedTicks = 0
@@ -299,7 +350,14 @@ export class Cluster {
 
   send(node: SimulatedNode, to: string, bytes: Uint8Array, kind: string): void {
     if (node.hasStopped && !node.isByzantine) {
-      this.fail({ invariant: 'Fail-Stop', source: 'Schneider 1984', message: `${node.id} speaks although its storage has failed.` }, node.id)
+      this.fail(
+        {
+          invariant: 'Fail-Stop',
+          source: 'Schneider 1984',
+          message: `${node.id} speaks although its storage has failed.`,
+        },
+        node.id,
+      )
     }
     if (!this.network.has(node.id, to)) return
     this.phases.message(kind, this.nowMs)
@@ -338,7 +396,12 @@ export class Cluster {
       if (this.plan.turnMs > 0) {
         if (node.isTurnPlanned) return
         node.isTurnPlanned = true
-        this.queue.push(quantise(this.nowMs + node.random.next() * this.plan.turnMs), EVENTS.turn, node, node.incarnation)
+        this.queue.push(
+          quantise(this.nowMs + node.random.next() * this.plan.turnMs),
+          EVENTS.turn,
+          node,
+          node.incarnation,
+        )
         return
       }
       this.#turn(node)
@@ -360,11 +423,24 @@ export class Cluster {
   #diskDone(node: SimulatedNode, incarnation: number, run: () => void): void {
     if (!node.isUp || node.incarnation !== incarnation) return
     // A paused process hears of it when it goes on.
-    if (node.isPaused) return void node.inbox.push({ kind: 'request', run: () => { this.#diskDone(node, incarnation, run) } })
+    if (node.isPaused)
+      return void node.inbox.push({
+        kind: 'request',
+        run: () => {
+          this.#diskDone(node, incarnation, run)
+        },
+      })
     run()
     this.trace.counts.flushes++
     if (node.disk.hasFailed && !node.hasStopped && !node.isByzantine) {
-      this.fail({ invariant: 'Fail-Stop', source: 'Schneider 1984', message: `${node.id} goes on although its storage has failed.` }, node.id)
+      this.fail(
+        {
+          invariant: 'Fail-Stop',
+          source: 'Schneider 1984',
+          message: `${node.id} goes on although its storage has failed.`,
+        },
+        node.id,
+      )
     }
     // What waited for the disk has left already: the turn ends with it.
     if (node.isFlushDue && !node.hasStopped) this.#turn(node)
@@ -378,7 +454,14 @@ export class Cluster {
     this.#states.logChanged(node, firstIndex)
     if (committedIndex <= node.committed) return
     this.trace.hash.number(committedIndex)
-    if (this.trace.isTold) this.trace.tell({ kind: 'committed', atMs: this.nowMs, node: node.id, from: node.committed + 1, to: committedIndex })
+    if (this.trace.isTold)
+      this.trace.tell({
+        kind: 'committed',
+        atMs: this.nowMs,
+        node: node.id,
+        from: node.committed + 1,
+        to: committedIndex,
+      })
     node.committed = committedIndex
     for (const listener of this.listeners) listener.onCommitted(node)
   }

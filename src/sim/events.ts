@@ -18,13 +18,21 @@ export const EVENTS = {
   request: 6,
 } as const
 
-export function tellEvent(trace: Trace, atMs: number, { id: node, isByzantine, machine }: SimulatedNode, event: MachineEvent, adapter: Adapter): void {
+export function tellEvent(
+  trace: Trace,
+  atMs: number,
+  { id: node, isByzantine, machine }: SimulatedNode,
+  event: MachineEvent,
+  adapter: Adapter,
+): void {
   const epochOf = (term: number): string => adapter.epochText(machine, term)
   trace.hash.text(event.kind)
   switch (event.kind) {
     case 'role-changed':
-      if (event.role === 'candidate' || event.role === 'preparing' || event.role === 'view-change') trace.did('election')
-      if (event.role === 'view-change' || (event.role === 'candidate' && adapter.name === 'pbft')) trace.did('view-change')
+      if (event.role === 'candidate' || event.role === 'preparing' || event.role === 'view-change')
+        trace.did('election')
+      if (event.role === 'view-change' || (event.role === 'candidate' && adapter.name === 'pbft'))
+        trace.did('view-change')
       if (event.role === 'leader') trace.did('leader-change')
       trace.hash.text(event.role)
       trace.hash.number(event.term)
@@ -37,11 +45,18 @@ export function tellEvent(trace: Trace, atMs: number, { id: node, isByzantine, m
     case 'members-changed':
       trace.did('config-change')
       trace.hash.number(event.index)
-      return trace.tell({ kind: 'members', atMs, node, members: event.members.map((member) => member.id), index: event.index })
+      return trace.tell({
+        kind: 'members',
+        atMs,
+        node,
+        members: event.members.map((member) => member.id),
+        index: event.index,
+      })
     case 'removed':
       trace.did('member-removed')
       return trace.tell({ kind: 'members', atMs, node, members: [], index: event.index })
-    case 'forgot': return trace.tell({ kind: 'rotten', atMs, node, why: `its leader knows that it held entry ${event.index}` })
+    case 'forgot':
+      return trace.tell({ kind: 'rotten', atMs, node, why: `its leader knows that it held entry ${event.index}` })
     case 'misbehaviour':
       if (isByzantine) return
       trace.did('misbehaviour-proved')

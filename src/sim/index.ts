@@ -2,7 +2,18 @@ export * from './plan'
 export { isAimed, possibleProfiles } from './profiles'
 export * from './types'
 export {
-  aimingAt, CampaignSummary, NIGHTLY, nightlyOf, possibleAims, possibleCells, possibleDeeds, runSeed, type Aim, type CampaignReport, type CampaignViolation, type SeedOutcome,
+  aimingAt,
+  CampaignSummary,
+  NIGHTLY,
+  nightlyOf,
+  possibleAims,
+  possibleCells,
+  possibleDeeds,
+  runSeed,
+  type Aim,
+  type CampaignReport,
+  type CampaignViolation,
+  type SeedOutcome,
 } from './campaign'
 export { BUCKET_MS, METERED_FROM_MS, type Figures } from './compare/meter'
 export { BANDS, COMPARED_MS, comparisonPlan, type Comparison } from './compare/plan'

@@ -12,7 +12,10 @@ export interface NodeView<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly isByzantine: boolean
   /** Of the running incarnation; of the last one where the node is down. */
   readonly machine: Machine
-  /** What its disk has made durable since it last started, behind what was found then; where the run keeps account of it. */
+  /**
+   * What its disk has made durable since it last started, behind what was found then; where the run keeps account of
+   * it.
+   */
   readonly durable?: readonly LogRecord[]
   /** How many of the first durable records it has told the log to give back. */
   readonly released?: number
@@ -48,7 +51,9 @@ export interface Invariant<Machine extends ProtocolMachine = ProtocolMachine> {
 
 /** An invariant that looks at nodes after their steps only. */
 export const eachStep = <Machine extends ProtocolMachine>(
-  name: string, source: string, begin: (world: World<Machine>) => InvariantCheck<Machine>['afterStep'],
+  name: string,
+  source: string,
+  begin: (world: World<Machine>) => InvariantCheck<Machine>['afterStep'],
 ): Invariant<Machine> => ({ name, source, begin: (world) => ({ afterStep: begin(world) }) })
 
 /** What a check saw last of each node. */

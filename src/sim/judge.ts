@@ -1,5 +1,12 @@
 /** Judges the history of a simulation at its end, object by object, each kind by its own model. */
-import { checkLinearizable, shown, type History, type LinearizabilityReport, type ModelName, type Operation } from '../core/checker'
+import {
+  checkLinearizable,
+  shown,
+  type History,
+  type LinearizabilityReport,
+  type ModelName,
+  type Operation,
+} from '../core/checker'
 import type { Broken } from './ledger'
 import type { LinearizabilityVerdict } from './types'
 
@@ -31,19 +38,25 @@ export function judge(history: History): Judgement {
   let verdict: LinearizabilityVerdict = 'linearizable'
   for (const [model, operations] of byModel) {
     const report = checkLinearizable({ operations }, model, { budget: BUDGET_STEPS, explainBudget: EXPLAIN_STEPS })
-    if (report.verdict === 'not-linearizable') return { verdict: 'violated', broken: { invariant: 'Linearizability', source: SOURCE, message: sentence(report) } }
+    if (report.verdict === 'not-linearizable')
+      return {
+        verdict: 'violated',
+        broken: { invariant: 'Linearizability', source: SOURCE, message: sentence(report) },
+      }
     if (report.verdict === 'inconclusive') verdict = 'inconclusive'
     const counted = model === 'counter' ? sumsOutOfOrder(operations) : null
-    if (counted !== null) return { verdict: 'violated', broken: { invariant: 'Linearizability', source: SOURCE, message: counted } }
+    if (counted !== null)
+      return { verdict: 'violated', broken: { invariant: 'Linearizability', source: SOURCE, message: counted } }
   }
   return { verdict, broken: null }
 }
 
-const sentence = ({ failure, model }: LinearizabilityReport): string => failure?.sentence ?? `The history of a ${model} is not linearizable.`
+const sentence = ({ failure, model }: LinearizabilityReport): string =>
+  failure?.sentence ?? `The history of a ${model} is not linearizable.`
 
 /**
- * The sums that additions of 1 were answered with: each belongs to one addition only, and one that had ended before another began is
- * smaller. The model of counters knows their reads alone.
+ * The sums that additions of 1 were answered with: each belongs to one addition only, and one that had ended before
+ * another began is smaller. The model of counters knows their reads alone.
  */
 function sumsOutOfOrder(operations: readonly Operation[]): string | null {
   const byKey = new Map<string, Operation[]>()
@@ -56,9 +69,11 @@ function sumsOutOfOrder(operations: readonly Operation[]): string | null {
     const sorted = adds.sort((one, other) => Number(one.output) - Number(other.output))
     let latestBegin = -1
     for (const [i, add] of sorted.entries()) {
-      if (i > 0 && sorted[i - 1]?.output === add.output) return `Two additions to counter ${key} were both answered ${shown(add.output)}.`
+      if (i > 0 && sorted[i - 1]?.output === add.output)
+        return `Two additions to counter ${key} were both answered ${shown(add.output)}.`
       // Those before it in this order were answered with less.
-      if (add.completed < latestBegin) return `Counter ${key}: an addition was answered ${shown(add.output)} and had ended before one began that was answered with less.`
+      if (add.completed < latestBegin)
+        return `Counter ${key}: an addition was answered ${shown(add.output)} and had ended before one began that was answered with less.`
       latestBegin = Math.max(latestBegin, add.invoked)
     }
   }

@@ -1,6 +1,7 @@
 /**
- * What all nodes applied, by the order of commands: the checks that need no knowledge of the protocol. The first node to reach a place
- * sets what is there; every other one must do the same and answer the same (State Machine Safety: Ongaro and Ousterhout 2014, figure 3).
+ * What all nodes applied, by the order of commands: the checks that need no knowledge of the protocol. The first node
+ * to reach a place sets what is there; every other one must do the same and answer the same (State Machine Safety:
+ * Ongaro and Ousterhout 2014, figure 3).
  */
 import { fingerprint } from './trace-hash'
 
@@ -12,7 +13,10 @@ export interface Broken {
 
 /** States are compared at every so many commands. */
 const HASH_EVERY = 32
-/** First byte of a client's operation in the state machine's format of commands, in a session or without one; retries of one have equal bytes. */
+/**
+ * First byte of a client's operation in the state machine's format of commands, in a session or without one; retries of
+ * one have equal bytes.
+ */
 const OPERATIONS: readonly (number | undefined)[] = [2, 7]
 
 export const SOURCES = {
@@ -52,20 +56,38 @@ export class Ledger {
   }
 
   /** `order` begins at 1. `forgetful`: replies that say that the original one is not kept any more. */
-  applied(nodeId: string, order: number, command: Uint8Array, reply: Uint8Array, isForgetful: (reply: Uint8Array) => boolean): Broken | null {
+  applied(
+    nodeId: string,
+    order: number,
+    command: Uint8Array,
+    reply: Uint8Array,
+    isForgetful: (reply: Uint8Array) => boolean,
+  ): Broken | null {
     const commandPrint = fingerprint(command)
     const replyPrint = fingerprint(reply)
     const at = order - 1
     this.isRepeated = false
     if (at < this.#commands.length) {
       if (this.#commands[at] !== commandPrint) {
-        return { invariant: 'State Machine Safety', source: SOURCES.stateMachineSafety, message: `${nodeId} applied another command at place ${order} than the others.` }
+        return {
+          invariant: 'State Machine Safety',
+          source: SOURCES.stateMachineSafety,
+          message: `${nodeId} applied another command at place ${order} than the others.`,
+        }
       }
       if (this.#replies[at] === replyPrint) return null
-      return { invariant: 'State Machine Safety', source: SOURCES.stateMachineSafety, message: `${nodeId} answered the command at place ${order} differently.` }
+      return {
+        invariant: 'State Machine Safety',
+        source: SOURCES.stateMachineSafety,
+        message: `${nodeId} answered the command at place ${order} differently.`,
+      }
     }
     if (!this.#asked.has(commandPrint)) {
-      return { invariant: 'Validity', source: SOURCES.validity, message: `${nodeId} applied a command at place ${order} that no client has asked for.` }
+      return {
+        invariant: 'Validity',
+        source: SOURCES.validity,
+        message: `${nodeId} applied a command at place ${order} that no client has asked for.`,
+      }
     }
     this.#commands.push(commandPrint)
     this.#replies.push(replyPrint)
@@ -80,7 +102,11 @@ export class Ledger {
       this.isRepeated = true
       return null
     }
-    return { invariant: 'Exactly-Once', source: SOURCES.exactlyOnce, message: `${nodeId} carried out the command of place ${first.order} again at place ${order}.` }
+    return {
+      invariant: 'Exactly-Once',
+      source: SOURCES.exactlyOnce,
+      message: `${nodeId} carried out the command of place ${first.order} again at place ${order}.`,
+    }
   }
 
   /** Whether the state after `order` commands is to be compared. */
@@ -92,7 +118,11 @@ export class Ledger {
     const known = this.#hashes.get(order)
     if (known === undefined) this.#hashes.set(order, { hash, by: nodeId })
     else if (known.hash !== hash) {
-      return { invariant: 'State Equality', source: SOURCES.stateEquality, message: `After ${order} commands ${nodeId} is in another state than ${known.by}.` }
+      return {
+        invariant: 'State Equality',
+        source: SOURCES.stateEquality,
+        message: `After ${order} commands ${nodeId} is in another state than ${known.by}.`,
+      }
     }
     return null
   }

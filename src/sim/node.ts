@@ -55,7 +55,14 @@ export class SimulatedNode implements NodeView {
   readonly inbox: Waiting[] = []
   #machine: ProtocolMachine | null = null
 
-  constructor(id: string, index: number, copy: number, isByzantine: boolean, random: Random, makeDisk: (node: SimulatedNode) => SimulatedDisk) {
+  constructor(
+    id: string,
+    index: number,
+    copy: number,
+    isByzantine: boolean,
+    random: Random,
+    makeDisk: (node: SimulatedNode) => SimulatedDisk,
+  ) {
     this.id = id
     this.index = index
     this.copy = copy

@@ -1,6 +1,7 @@
 /**
- * What the cluster is busy with when a fault strikes, for the ledger of coverage. Asked of the nodes as they are: a replica that starts
- * as primary of its view tells nobody of it. (`Phases` knows what nodes have told, and is what faults of plans wait for.)
+ * What the cluster is busy with when a fault strikes, for the ledger of coverage. Asked of the nodes as they are: a
+ * replica that starts as primary of its view tells nobody of it. (`Phases` knows what nodes have told, and is what
+ * faults of plans wait for.)
  */
 import type { ProtocolMachine } from '../core/machine'
 import type { Phase } from './plan'
@@ -8,8 +9,20 @@ import type { Adapter } from './protocols'
 
 /** A phase that is known by what was seen of it lasts so many ticks after the last of that. */
 const LINGER_TICKS = 2
-/** Messages that carry a state, ask for one or answer to one. Entries that a member lacks are replication, however many. */
-const TRANSFERRING = new Set(['snapshot-chunk', 'snapshot-response', 'snapshot-offer', 'snapshot-request', 'offer', 'fetch-chunk', 'chunk', 'state', 'hint'])
+/**
+ * Messages that carry a state, ask for one or answer to one. Entries that a member lacks are replication, however many.
+ */
+const TRANSFERRING = new Set([
+  'snapshot-chunk',
+  'snapshot-response',
+  'snapshot-offer',
+  'snapshot-request',
+  'offer',
+  'fetch-chunk',
+  'chunk',
+  'state',
+  'hint',
+])
 const ELECTING = new Set(['candidate', 'pre-candidate'])
 
 /** A node, as far as this asks. */
@@ -28,7 +41,11 @@ export class Occupation {
   #changeUntilMs = 0
   #changedAt = 0
 
-  constructor(nodes: readonly Occupied[], adapter: Pick<Adapter, 'isChangingMembers' | 'isLeaderless'>, tickMs: number) {
+  constructor(
+    nodes: readonly Occupied[],
+    adapter: Pick<Adapter, 'isChangingMembers' | 'isLeaderless'>,
+    tickMs: number,
+  ) {
     this.#nodes = nodes
     this.#adapter = adapter
     this.#lingerMs = LINGER_TICKS * tickMs

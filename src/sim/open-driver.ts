@@ -29,37 +29,66 @@ interface Around {
 }
 
 export function openDriver(
-  cluster: Around, node: SimulatedNode, application: CountedMachine, recovered: readonly RecoveredRecord[], onEvent: (event: MachineEvent) => void,
+  cluster: Around,
+  node: SimulatedNode,
+  application: CountedMachine,
+  recovered: readonly RecoveredRecord[],
+  onEvent: (event: MachineEvent) => void,
 ): Result<Driver, 'corrupt'> {
   const { plan, adapted } = cluster
   const { options } = plan
   const { incarnation, id, copy } = node
   return Driver.open({
     protocol: adapted.open(id, copy, node.refills > 0),
-    groupId: 'simulated', nodeId: id,
-    members: cluster.founders.some((member) => member.id === id) ? cluster.founders : [...cluster.founders, { id, name: id, address: id, voter: false }],
+    groupId: 'simulated',
+    nodeId: id,
+    members: cluster.founders.some((member) => member.id === id)
+      ? cluster.founders
+      : [...cluster.founders, { id, name: id, address: id, voter: false }],
     timing: plan.timing,
     random: streamOf(plan.seed, `machine ${id} ${copy} ${incarnation}`),
     storage: accountedFor(node, recovered),
-    transport: { send: (to, bytes, kind) => { if (node.incarnation === incarnation) cluster.send(node, to, bytes, kind ?? '') }, statistics: () => [] },
+    transport: {
+      send: (to, bytes, kind) => {
+        if (node.incarnation === incarnation) cluster.send(node, to, bytes, kind ?? '')
+      },
+      statistics: () => [],
+    },
     stateMachine: application,
-    wallMs: () => Math.floor(WALL_START_MS + cluster.nowMs + (plan.store?.wallSkewsMs[node.index] ?? 0) + node.jumpedMs),
+    wallMs: () =>
+      Math.floor(WALL_START_MS + cluster.nowMs + (plan.store?.wallSkewsMs[node.index] ?? 0) + node.jumpedMs),
     recovered,
-    onRestored: (index) => { cluster.restored(node, index) },
-    requestFlush: () => { if (node.incarnation === incarnation) node.isFlushDue = true },
+    onRestored: (index) => {
+      cluster.restored(node, index)
+    },
+    requestFlush: () => {
+      if (node.incarnation === incarnation) node.isFlushDue = true
+    },
     onEvent,
-    onBusy: plan.rest && (() => { cluster.rests?.busy(node) }),
-    onReconfigure: (request) => { cluster.configuration?.propose(node, request) },
-    ...(plan.workload.sessionsPerLevel !== undefined && { levels: { lineage: () => 'simulated', nowMs: () => cluster.nowMs } }),
+    onBusy:
+      plan.rest &&
+      (() => {
+        cluster.rests?.busy(node)
+      }),
+    onReconfigure: (request) => {
+      cluster.configuration?.propose(node, request)
+    },
+    ...(plan.workload.sessionsPerLevel !== undefined && {
+      levels: { lineage: () => 'simulated', nowMs: () => cluster.nowMs },
+    }),
     onStopped: () => {
       if (node.incarnation !== incarnation) return
       node.hasStopped = true
       cluster.trace.did('fail-stop')
     },
     limits: {
-      appendBytesMax: options.appendBytesMax, inflightMessagesMax: options.inflightMessagesMax, logWindowBytesMax: options.logWindowBytesMax,
-      trailingEntriesMax: options.trailingEntriesMax, snapshotChunkBytes: options.snapshotChunkBytes,
-      snapshotAfterEntries: options.snapshotAfterEntries === 0 ? Number.MAX_SAFE_INTEGER : options.snapshotAfterEntries, snapshotExpansion: 0,
+      appendBytesMax: options.appendBytesMax,
+      inflightMessagesMax: options.inflightMessagesMax,
+      logWindowBytesMax: options.logWindowBytesMax,
+      trailingEntriesMax: options.trailingEntriesMax,
+      snapshotChunkBytes: options.snapshotChunkBytes,
+      snapshotAfterEntries: options.snapshotAfterEntries === 0 ? Number.MAX_SAFE_INTEGER : options.snapshotAfterEntries,
+      snapshotExpansion: 0,
       ...options.limits,
     },
   })
@@ -87,6 +116,7 @@ function accountedFor(node: SimulatedNode, recovered: readonly RecoveredRecord[]
       while ((locations[node.released] ?? location) < location) node.released += 1
       log.release(location)
     },
-    read: (location) => log.read(location), bytesUsed: () => log.bytesUsed(),
+    read: (location) => log.read(location),
+    bytesUsed: () => log.bytesUsed(),
   }
 }

@@ -1,7 +1,8 @@
 /**
- * What the cluster is busy with by what its nodes have told: from roles that changed, from kinds of messages, from changes of members that
- * were asked for. What faults of plans wait for. A role that a node has from its start on is not told, and a change counts from when it is
- * asked for, so the ledger counts by `Occupation`; plans, and the seeds of bugs found with them, rest on this one as it is.
+ * What the cluster is busy with by what its nodes have told: from roles that changed, from kinds of messages, from
+ * changes of members that were asked for. What faults of plans wait for. A role that a node has from its start on is
+ * not told, and a change counts from when it is asked for, so the ledger counts by `Occupation`; plans, and the seeds
+ * of bugs found with them, rest on this one as it is.
  */
 import type { MachineEvent } from '../core/machine'
 import { Occupation, type Occupied } from './occupation'
@@ -23,7 +24,11 @@ export class Phases {
   #transferUntilMs = 0
   #reconfigurationUntilMs = 0
 
-  constructor(nodes: readonly Occupied[], adapter: Pick<Adapter, 'isChangingMembers' | 'isLeaderless'>, tickMs: number) {
+  constructor(
+    nodes: readonly Occupied[],
+    adapter: Pick<Adapter, 'isChangingMembers' | 'isLeaderless'>,
+    tickMs: number,
+  ) {
     this.occupation = new Occupation(nodes, adapter, tickMs)
     this.#lingerMs = LINGER_TICKS * tickMs
   }
@@ -45,7 +50,8 @@ export class Phases {
 
   message(kind: string, nowMs: number): void {
     this.occupation.message(kind, nowMs)
-    if (kind.includes('snapshot') || kind.includes('state') || kind.includes('fetch')) this.#transferUntilMs = nowMs + this.#lingerMs
+    if (kind.includes('snapshot') || kind.includes('state') || kind.includes('fetch'))
+      this.#transferUntilMs = nowMs + this.#lingerMs
   }
 
   snapshot(nowMs: number): void {
@@ -68,11 +74,19 @@ export class Phases {
 
   holds(phase: Phase, nowMs: number): boolean {
     switch (phase) {
-      case 'state-transfer': return nowMs < this.#transferUntilMs
-      case 'reconfiguration': return nowMs < this.#reconfigurationUntilMs
-      case 'election': return this.isElection
-      case 'snapshot': return nowMs < this.#snapshotUntilMs
-      case 'idle': return nowMs >= Math.max(this.#transferUntilMs, this.#reconfigurationUntilMs, this.#snapshotUntilMs) && !this.isElection
+      case 'state-transfer':
+        return nowMs < this.#transferUntilMs
+      case 'reconfiguration':
+        return nowMs < this.#reconfigurationUntilMs
+      case 'election':
+        return this.isElection
+      case 'snapshot':
+        return nowMs < this.#snapshotUntilMs
+      case 'idle':
+        return (
+          nowMs >= Math.max(this.#transferUntilMs, this.#reconfigurationUntilMs, this.#snapshotUntilMs) &&
+          !this.isElection
+        )
     }
   }
 }

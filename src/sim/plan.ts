@@ -1,7 +1,7 @@
 /**
- * The plan of one simulation: plain JSON that holds everything it depends on. A simulation is a pure function of its plan. Times are
- * virtual milliseconds since its start. Nodes are called n1, n2, ...; the first `nodes` of them found the cluster, `spares` more stand
- * by to be added.
+ * The plan of one simulation: plain JSON that holds everything it depends on. A simulation is a pure function of its
+ * plan. Times are virtual milliseconds since its start. Nodes are called n1, n2, ...; the first `nodes` of them found
+ * the cluster, `spares` more stand by to be added.
  */
 import type { Level, MemberChange, ProtocolName, Timing } from '../core/machine'
 import type { DriverLimits } from '../runtime/driver'
@@ -76,7 +76,10 @@ export interface WorkloadPlan {
   readonly waitShare: number
   /** Of operations after which a client ends its session and begins another. */
   readonly closeShare: number
-  /** Clients that share a session, each with an operation of its own under way; absent: none does. They are one holder of locks, so that plans have none then. */
+  /**
+   * Clients that share a session, each with an operation of its own under way; absent: none does. They are one holder
+   * of locks, so that plans have none then.
+   */
   readonly askers?: number
   /** Of operations before which a member ends the session that, as far as it knows, was not used for longest. */
   readonly expireShare?: number
@@ -91,9 +94,21 @@ export interface WorkloadPlan {
 }
 
 /** Limits that a plan may set beside those that every plan draws. */
-export type SeldomLimits = Partial<Pick<DriverLimits,
-  'uncommittedBytesMax' | 'inflightBytesMax' | 'readsWaitingMax' | 'proposalsWaitingMax' | 'turnBytesMax' | 'controlsWaitingMax' | 'applyBytesMax' | 'snapshotWriteBytesMax' | 'snapshotAfterBytes' | 'replyBytesMax'
->>
+export type SeldomLimits = Partial<
+  Pick<
+    DriverLimits,
+    | 'uncommittedBytesMax'
+    | 'inflightBytesMax'
+    | 'readsWaitingMax'
+    | 'proposalsWaitingMax'
+    | 'turnBytesMax'
+    | 'controlsWaitingMax'
+    | 'applyBytesMax'
+    | 'snapshotWriteBytesMax'
+    | 'snapshotAfterBytes'
+    | 'replyBytesMax'
+  >
+>
 
 /** Options of the protocols; one that a protocol does not have is ignored by it. */
 export interface ProtocolPlan {
@@ -190,31 +205,55 @@ export interface ScriptPlan {
   readonly clients: readonly ScriptedClient[]
   /** A client gives a request up after so long. */
   readonly patienceMs: number
-  /** Only these invariants end the run, named up to their colon: a broken assumption breaks many others first. Absent: all. */
+  /**
+   * Only these invariants end the run, named up to their colon: a broken assumption breaks many others first. Absent:
+   * all.
+   */
   readonly invariants?: readonly string[]
 }
 
-export type LiarBehaviour = 'equivocate' | 'forge' | 'replay' | 'withhold' | 'garbage' | 'silent' | 'reuse' | 'starve' | 'foresee'
+export type LiarBehaviour =
+  | 'equivocate'
+  | 'forge'
+  | 'replay'
+  | 'withhold'
+  | 'garbage'
+  | 'silent'
+  | 'reuse'
+  | 'starve'
+  | 'foresee'
 
 /** At most f of the nodes, and only where the protocol is Byzantine fault tolerant. */
 export type ByzantinePlan =
-  | { readonly node: string; readonly kind: 'liar'; readonly behaviour: LiarBehaviour; readonly fromMs: number; readonly untilMs: number }
-  /** Two copies of a correct node under one identity; a router gives each of the others to one of them, anew every `reshuffleMs`. */
   | {
-    readonly node: string
-    readonly kind: 'twins'
-    readonly reshuffleMs: number
-    /** In the place of a router: each copy speaks with one of these halves only, and with the copies of other twins in it. */
-    readonly halves?: readonly [readonly string[], readonly string[]]
-  }
+      readonly node: string
+      readonly kind: 'liar'
+      readonly behaviour: LiarBehaviour
+      readonly fromMs: number
+      readonly untilMs: number
+    }
+  /**
+   * Two copies of a correct node under one identity; a router gives each of the others to one of them, anew every
+   * `reshuffleMs`.
+   */
+  | {
+      readonly node: string
+      readonly kind: 'twins'
+      readonly reshuffleMs: number
+      /**
+       * In the place of a router: each copy speaks with one of these halves only, and with the copies of other twins in
+       * it.
+       */
+      readonly halves?: readonly [readonly string[], readonly string[]]
+    }
 
 /** What the cluster is busy with: faults are counted by it, and may wait for it. */
 export type Phase = 'idle' | 'election' | 'snapshot' | 'reconfiguration' | 'state-transfer'
 export const PHASES: readonly Phase[] = ['idle', 'election', 'snapshot', 'reconfiguration', 'state-transfer']
 
 /**
- * A moment worth waiting for: a phase, as nodes have told of it so far; what the ledger would count as that phase and as no other
- * (`in-`, by occupation.ts); or something that one node is just doing.
+ * A moment worth waiting for: a phase, as nodes have told of it so far; what the ledger would count as that phase and
+ * as no other (`in-`, by occupation.ts); or something that one node is just doing.
  */
 export type Trigger = Phase | InPhase | 'write-in-flight' | 'elected' | 'committed'
 export type InPhase = `in-${Phase}`
@@ -280,32 +319,86 @@ export type DiskFault =
 
 export type OperatorEvent =
   | (Timed & { readonly kind: 'transfer-leadership'; readonly to: NodeName | null })
-  | (Timed & { readonly kind: 'change-members'; readonly changes: readonly MemberChange[]; readonly mode: 'auto' | 'joint' | 'single' })
+  | (Timed & {
+      readonly kind: 'change-members'
+      readonly changes: readonly MemberChange[]
+      readonly mode: 'auto' | 'joint' | 'single'
+    })
 
 /** Faults that no seed draws: a plan has to name them. The first three are beyond what the protocols tolerate. */
 export type NamedFault =
-  /** The disk says "flushed" and keeps the data in its cache. A crash of the node loses all that was written meanwhile. */
+  /**
+   * The disk says "flushed" and keeps the data in its cache. A crash of the node loses all that was written meanwhile.
+   */
   | (Lasting & { readonly kind: 'lying-disk'; readonly node: NodeName })
   /** The node and its disk are gone for good. */
   | (Timed & { readonly kind: 'disk-loss'; readonly node: NodeName })
   /** One bit flips in the next command, between the log and the state machine. */
   | (Timed & { readonly kind: 'memory-flip'; readonly node: NodeName })
-  /** The messages that match arrive `byMs` later, and others overtake them: a slow link, or an adversary that picks kinds of messages. */
-  | (Lasting & { readonly kind: 'late'; readonly byMs: number; readonly from?: string; readonly to?: string; readonly messages?: readonly string[] })
+  /**
+   * The messages that match arrive `byMs` later, and others overtake them: a slow link, or an adversary that picks
+   * kinds of messages.
+   */
+  | (Lasting & {
+      readonly kind: 'late'
+      readonly byMs: number
+      readonly from?: string
+      readonly to?: string
+      readonly messages?: readonly string[]
+    })
 
 export type FaultEvent = ProcessFault | NetworkFault | ClockFault | DiskFault | OperatorEvent | NamedFault
 /** The kinds that seeds draw, and that the ledger counts. */
 export type FaultKind = Exclude<FaultEvent, NamedFault>['kind']
 
 export const FAULT_KINDS: readonly FaultKind[] = [
-  'crash', 'power-loss', 'pause', 'partition', 'loss', 'duplication', 'reordering', 'clog', 'delay', 'drop', 'clock-jump', 'clock-drift',
-  'torn-write', 'bit-rot', 'misdirected-write', 'misdirected-read', 'fsync-error', 'disk-full', 'disk-stall', 'transfer-leadership', 'change-members',
+  'crash',
+  'power-loss',
+  'pause',
+  'partition',
+  'loss',
+  'duplication',
+  'reordering',
+  'clog',
+  'delay',
+  'drop',
+  'clock-jump',
+  'clock-drift',
+  'torn-write',
+  'bit-rot',
+  'misdirected-write',
+  'misdirected-read',
+  'fsync-error',
+  'disk-full',
+  'disk-stall',
+  'transfer-leadership',
+  'change-members',
 ]
 
 /** What plans can aim at; profiles.ts says how. */
 export const PROFILES = [
-  'mixed', 'elections', 'snapshots', 'membership', 'disk', 'reads', 'leases', 'levels', 'timeouts', 'cunning',
-  'byzantine', 'calm', 'options', 'tentative', 'transfers', 'changes', 'moments', 'conflicts', 'splits', 'joins', 'groups', 'rests',
+  'mixed',
+  'elections',
+  'snapshots',
+  'membership',
+  'disk',
+  'reads',
+  'leases',
+  'levels',
+  'timeouts',
+  'cunning',
+  'byzantine',
+  'calm',
+  'options',
+  'tentative',
+  'transfers',
+  'changes',
+  'moments',
+  'conflicts',
+  'splits',
+  'joins',
+  'groups',
+  'rests',
 ] as const
 export type Profile = (typeof PROFILES)[number]
 
@@ -349,10 +442,14 @@ export interface SimulationPlan {
   readonly faults: readonly FaultEvent[]
 }
 
-export const isWatched = ({ script }: SimulationPlan, invariant: string): boolean => script?.invariants?.includes(invariant.split(':')[0] as string) ?? true
+export const isWatched = ({ script }: SimulationPlan, invariant: string): boolean =>
+  script?.invariants?.includes(invariant.split(':')[0] as string) ?? true
 
 /** What a caller may fix beforehand; everything else is drawn from the seed. `faults` replaces the whole schedule. */
 export type PlanOverrides = Partial<Omit<SimulationPlan, 'version' | 'protocol' | 'seed'>>
 
 /** Settings as every seed draws them. */
-export type DrawnSettings = Pick<SimulationPlan, 'timing' | 'synchrony' | 'network' | 'turnMs' | 'disk' | 'options' | 'workload'>
+export type DrawnSettings = Pick<
+  SimulationPlan,
+  'timing' | 'synchrony' | 'network' | 'turnMs' | 'disk' | 'options' | 'workload'
+>

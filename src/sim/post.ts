@@ -35,7 +35,9 @@ export class Post {
     trace.hash.time(nowMs)
     trace.hash.number(from.index * 64 + to.index)
     trace.hash.bytes(bytes)
-    const sent = twins.isHeard(from, to.id) ? network.send(from.id, to.id, nowMs, kind) : { kind: 'lost' as const, why: 'partition' as const }
+    const sent = twins.isHeard(from, to.id)
+      ? network.send(from.id, to.id, nowMs, kind)
+      : { kind: 'lost' as const, why: 'partition' as const }
     if (sent.kind === 'lost') {
       if (sent.why === 'dropped') this.#world.struck('drop')
       if (trace.isTold) this.#tell(id, from.id, to.id, bytes, kind, nowMs, false)
@@ -49,7 +51,10 @@ export class Post {
   }
 
   /** The process that a message reaches, paused perhaps; null where it is lost after all. */
-  arrive(addressee: SimulatedNode, { from, a: id, b: copy, note: kind }: Scheduled<SimulatedNode>): SimulatedNode | null {
+  arrive(
+    addressee: SimulatedNode,
+    { from, a: id, b: copy, note: kind }: Scheduled<SimulatedNode>,
+  ): SimulatedNode | null {
     const trace = this.#trace
     const { nowMs, network, twins } = this.#world
     if (network.isCut(from, addressee.id)) {
@@ -67,7 +72,15 @@ export class Post {
     return node
   }
 
-  #underWay(id: number, from: SimulatedNode, to: SimulatedNode, bytes: Uint8Array, kind: string, { atMs, isReordered }: Delivery, isDuplicate: boolean): void {
+  #underWay(
+    id: number,
+    from: SimulatedNode,
+    to: SimulatedNode,
+    bytes: Uint8Array,
+    kind: string,
+    { atMs, isReordered }: Delivery,
+    isDuplicate: boolean,
+  ): void {
     const trace = this.#trace
     if (isReordered) {
       trace.counts.messagesReordered++
@@ -77,8 +90,26 @@ export class Post {
     if (trace.isTold) this.#tell(id, from.id, to.id, bytes, kind, atMs, isDuplicate)
   }
 
-  #tell(id: number, from: string, to: string, bytes: Uint8Array, message: string, deliverAtMs: number, isDuplicate: boolean): void {
-    this.#trace.tell({ kind: 'sent', atMs: this.#world.nowMs, id, from, to, message, bytes: bytes.length, deliverAtMs, isDuplicate })
+  #tell(
+    id: number,
+    from: string,
+    to: string,
+    bytes: Uint8Array,
+    message: string,
+    deliverAtMs: number,
+    isDuplicate: boolean,
+  ): void {
+    this.#trace.tell({
+      kind: 'sent',
+      atMs: this.#world.nowMs,
+      id,
+      from,
+      to,
+      message,
+      bytes: bytes.length,
+      deliverAtMs,
+      isDuplicate,
+    })
   }
 
   #dropped(id: number, from: string, to: string, message: string, why: DropReason): void {

@@ -1,7 +1,10 @@
 /** What is to happen, by time: a binary heap. Events of one time happen in the order in which they were put in. */
 import { present } from '../core/base'
 
-/** One kind of event has one handler; what `target`, `a`, `b` and `bytes` are is the handler's own affair. Reused after it has happened. */
+/**
+ * One kind of event has one handler; what `target`, `a`, `b` and `bytes` are is the handler's own affair. Reused after
+ * it has happened.
+ */
 export interface Scheduled<Target> {
   atMs: number
   order: number
@@ -29,7 +32,16 @@ export class EventQueue<Target> {
     return this.#heap[0]?.atMs ?? Infinity
   }
 
-  push(atMs: number, kind: number, target: Target | null, a = 0, b = 0, from = '', data: unknown = null, note = ''): void {
+  push(
+    atMs: number,
+    kind: number,
+    target: Target | null,
+    a = 0,
+    b = 0,
+    from = '',
+    data: unknown = null,
+    note = '',
+  ): void {
     const event = this.#free.pop() ?? { atMs, order: 0, kind, target, a, b, note, from, data }
     event.atMs = atMs
     event.order = ++this.#order

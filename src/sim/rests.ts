@@ -1,4 +1,7 @@
-/** What a real process puts around its groups: the rest, and hints that a peer is gone. Here hints are also lost, late and false. */
+/**
+ * What a real process puts around its groups: the rest, and hints that a peer is gone. Here hints are also lost, late
+ * and false.
+ */
 import type { Random } from '../core/base'
 import { Rest } from '../runtime/driver'
 import type { Around, Decisions } from './configuration'
@@ -38,18 +41,34 @@ export class Rests {
     const random = streamOf(world.plan.seed, 'hints')
     this.#world = world
     this.#random = random
-    for (let atMs = exponential(random, falseHintEveryMs); atMs < world.plan.durationMs; atMs += exponential(random, falseHintEveryMs)) {
-      world.call(atMs, () => { this.hint(pick(random, world.ids) ?? '', random.next()) })
+    for (
+      let atMs = exponential(random, falseHintEveryMs);
+      atMs < world.plan.durationMs;
+      atMs += exponential(random, falseHintEveryMs)
+    ) {
+      world.call(atMs, () => {
+        this.hint(pick(random, world.ids) ?? '', random.next())
+      })
     }
   }
 
   started(node: SimulatedNode): void {
-    const { plan: { timing }, trace, nowMs } = this.#world
+    const {
+      plan: { timing },
+      trace,
+      nowMs,
+    } = this.#world
     const clock = { ticks: 0, dueTick: 0 }
     const rest: Rest = new Rest({
-      timing, nowMs: () => clock.ticks * timing.tickMs, peerIds: () => this.#peersOf(node),
-      send: (to, frame) => { this.#send(node, this.#world.node(to), frame) },
-      onGone: (id) => { this.#gone(node, id) },
+      timing,
+      nowMs: () => clock.ticks * timing.tickMs,
+      peerIds: () => this.#peersOf(node),
+      send: (to, frame) => {
+        this.#send(node, this.#world.node(to), frame)
+      },
+      onGone: (id) => {
+        this.#gone(node, id)
+      },
       onChange: () => {
         clock.dueTick = clock.ticks + rest.tickMs / timing.tickMs
         if (rest.isResting) trace.did('rest')
@@ -80,7 +99,10 @@ export class Rests {
   hint(id: string, lostShare = HINTS_LOST_SHARE): void {
     const world = this.#world
     for (const node of world.nodes) {
-      if (node.id !== id && this.#random.next() >= lostShare) world.callIn(node, world.nowMs + exponential(this.#random, HINT_MEAN_MS), () => { this.#gone(node, id) })
+      if (node.id !== id && this.#random.next() >= lostShare)
+        world.callIn(node, world.nowMs + exponential(this.#random, HINT_MEAN_MS), () => {
+          this.#gone(node, id)
+        })
     }
   }
 
@@ -96,7 +118,11 @@ export class Rests {
   }
 
   #send(from: SimulatedNode, to: SimulatedNode, frame: Uint8Array): void {
-    const { network, nowMs, plan: { timing } } = this.#world
+    const {
+      network,
+      nowMs,
+      plan: { timing },
+    } = this.#world
     const isIdle = nowMs - (this.#parts.get(from)?.busyAtMs ?? nowMs) > timing.electionTicks * timing.tickMs
     const sent = network.send(from.id, to.id, nowMs)
     const arrive = (): void => {
@@ -104,14 +130,23 @@ export class Rests {
       if (isIdle) this.#parts.get(to)?.lonelyPulses.delete(from.id)
       this.#parts.get(to)?.rest.receive(from.id, frame)
     }
-    if (sent.kind === 'sent') for (const each of [sent.delivery, sent.duplicate]) if (each !== null) this.#world.callIn(to, each.atMs, arrive)
+    if (sent.kind === 'sent')
+      for (const each of [sent.delivery, sent.duplicate]) if (each !== null) this.#world.callIn(to, each.atMs, arrive)
   }
 
   #check(node: SimulatedNode, { lonelyPulses }: Part): void {
     for (const id of this.#peersOf(node)) {
       const pulses = (lonelyPulses.get(id) ?? 0) + 1
       lonelyPulses.set(id, pulses)
-      if (pulses > LONELY_PULSES_MAX) this.#world.fail({ invariant: 'Rest Together', source: 'ADR 27', message: `${node.id} rests although ${id} has been silent or busy for ${pulses} pulses.` }, node.id)
+      if (pulses > LONELY_PULSES_MAX)
+        this.#world.fail(
+          {
+            invariant: 'Rest Together',
+            source: 'ADR 27',
+            message: `${node.id} rests although ${id} has been silent or busy for ${pulses} pulses.`,
+          },
+          node.id,
+        )
     }
   }
 }

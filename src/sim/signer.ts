@@ -1,6 +1,7 @@
 /**
- * Signatures for the simulator: a keyed hash whose keys stay in here, so that only the holder of a node's signer can sign as that node.
- * Fast and equal on every platform. It keeps honest machines and our own liars apart; it is no cryptography.
+ * Signatures for the simulator: a keyed hash whose keys stay in here, so that only the holder of a node's signer can
+ * sign as that node. Fast and equal on every platform. It keeps honest machines and our own liars apart; it is no
+ * cryptography.
  */
 import type { Random } from '../core/base'
 import type { Signer } from '../core/machine'
@@ -32,11 +33,18 @@ export class SimulatedKeys {
     }
   }
 
-  /** Drawn from `random`, but what comes next cannot be worked out from what came before: in place of the system's secure source. */
+  /**
+   * Drawn from `random`, but what comes next cannot be worked out from what came before: in place of the system's
+   * secure source.
+   */
   secretRandom(nodeId: string, random: Random): Random {
     const next = (): number => {
       const word = random.integer(0, WORD)
-      return new DataView(mix(this.#key(nodeId), Uint8Array.of(word, word >>> 8, word >>> 16, word >>> 24), new Uint8Array(4)).buffer).getUint32(0) / WORD
+      return (
+        new DataView(
+          mix(this.#key(nodeId), Uint8Array.of(word, word >>> 8, word >>> 16, word >>> 24), new Uint8Array(4)).buffer,
+        ).getUint32(0) / WORD
+      )
     }
     return { next, integer: (low, high) => low + Math.floor(next() * (high - low)) }
   }

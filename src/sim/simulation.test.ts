@@ -15,10 +15,18 @@ function watched(plan: SimulationPlan): string {
   return simulation.replayHash
 }
 
-it.each(['raft', 'paxos', 'pbft'] as const)('a run of %s is the same whether its logs are looked at or not, while disks misread', (protocol) => {
-  const nodes = protocol === 'pbft' ? 4 : 3
-  const plan = drawPlan(protocol, 1, { nodes, spares: 0, profile: 'disk', durationMs: 5_000 })
-  const misread = Array.from({ length: nodes }, (_, i) => ({ kind: 'misdirected-read' as const, node: `n${i + 1}`, atMs: 2_000, untilMs: 4_000 }))
-  const faulty = { ...plan, faults: [...plan.faults, ...misread] }
-  expect(watched(faulty)).toBe(new Simulation(faulty).run().replayHash)
-})
+it.each(['raft', 'paxos', 'pbft'] as const)(
+  'a run of %s is the same whether its logs are looked at or not, while disks misread',
+  (protocol) => {
+    const nodes = protocol === 'pbft' ? 4 : 3
+    const plan = drawPlan(protocol, 1, { nodes, spares: 0, profile: 'disk', durationMs: 5_000 })
+    const misread = Array.from({ length: nodes }, (_, i) => ({
+      kind: 'misdirected-read' as const,
+      node: `n${i + 1}`,
+      atMs: 2_000,
+      untilMs: 4_000,
+    }))
+    const faulty = { ...plan, faults: [...plan.faults, ...misread] }
+    expect(watched(faulty)).toBe(new Simulation(faulty).run().replayHash)
+  },
+)

@@ -16,7 +16,12 @@ import { StoreHistory } from './stores/history'
 import { refillRotten } from './stores/refill'
 import { Trace } from './trace'
 import type {
-  LinearizabilityVerdict, LogRow, NodeSummary, SimulationOptions, SimulationReport, Violation,
+  LinearizabilityVerdict,
+  LogRow,
+  NodeSummary,
+  SimulationOptions,
+  SimulationReport,
+  Violation,
 } from './types'
 import { clientsOf, Workload } from './workload'
 
@@ -47,7 +52,11 @@ export class Simulation {
     cluster.listeners.push({
       onEvent: (_node, event) => {
         // Clients go on asking a member that is left out: it may not know that it is.
-        if (event.kind === 'members-changed') this.#workload.membersChanged(cluster.configuration?.roster ?? event.members.filter((member) => member.voter).map(({ id }) => id), event.index)
+        if (event.kind === 'members-changed')
+          this.#workload.membersChanged(
+            cluster.configuration?.roster ?? event.members.filter((member) => member.voter).map(({ id }) => id),
+            event.index,
+          )
       },
       onCommitted: () => undefined,
     })
@@ -59,11 +68,17 @@ export class Simulation {
         cluster.adapted.behave(liar.node, liar.behaviour)
         if (liar.behaviour === 'equivocate') this.#trace.did('equivocation')
       })
-      cluster.call(liar.untilMs, () => { cluster.adapted.behave(liar.node, null) })
+      cluster.call(liar.untilMs, () => {
+        cluster.adapted.behave(liar.node, null)
+      })
     }
     const store = plan.store ? new StoreHistory(cluster, this.#workload, plan.store) : null
     this.#store = store
-    this.#workload.begin(store ? Array.from({ length: plan.workload.clients }, (_, i) => new StoreClient(i, cluster, store)) : clientsOf(cluster, this.#workload))
+    this.#workload.begin(
+      store
+        ? Array.from({ length: plan.workload.clients }, (_, i) => new StoreClient(i, cluster, store))
+        : clientsOf(cluster, this.#workload),
+    )
     if (store) refillRotten(cluster)
     this.meter = plan.meter ? new Meter(cluster, plan.meter) : null
     this.script = plan.script ? new Script(cluster, plan.script) : null
@@ -96,7 +111,12 @@ export class Simulation {
   step(): boolean {
     if (this.#isOver) return false
     const queue = this.#queue
-    if (queue.length === 0 || queue.nextAtMs > this.endMs || this.#liveness.stage === 'done' || (this.violation !== null && !this.#isGoingOn)) {
+    if (
+      queue.length === 0 ||
+      queue.nextAtMs > this.endMs ||
+      this.#liveness.stage === 'done' ||
+      (this.violation !== null && !this.#isGoingOn)
+    ) {
       this.#end()
       return false
     }
@@ -114,7 +134,8 @@ export class Simulation {
       if (!this.step()) return
       afterStep?.()
     }
-    if (!this.#isOver && this.#queue.nextAtMs > atMs && atMs <= this.endMs) this.#cluster.nowMs = Math.max(this.nowMs, atMs)
+    if (!this.#isOver && this.#queue.nextAtMs > atMs && atMs <= this.endMs)
+      this.#cluster.nowMs = Math.max(this.nowMs, atMs)
   }
 
   run(): SimulationReport {
@@ -125,7 +146,9 @@ export class Simulation {
   #reshuffle(): void {
     const { twins } = this.#cluster
     twins.reshuffle()
-    this.#cluster.call(this.nowMs + twins.reshuffleMs, () => { this.#reshuffle() })
+    this.#cluster.call(this.nowMs + twins.reshuffleMs, () => {
+      this.#reshuffle()
+    })
   }
 
   #end(): void {
@@ -134,10 +157,14 @@ export class Simulation {
     if (this.script) return
     const cluster = this.#cluster
     if (this.violation === null && this.#liveness.stage !== 'done') {
-      cluster.fail({
-        invariant: this.#liveness.stage === 'quiet' ? 'Convergence' : 'Progress', source: 'docs/simulator.md, the liveness phase',
-        message: `The simulation ended at ${Math.round(this.nowMs)} ms, and the core had not come together.`,
-      }, null)
+      cluster.fail(
+        {
+          invariant: this.#liveness.stage === 'quiet' ? 'Convergence' : 'Progress',
+          source: 'docs/simulator.md, the liveness phase',
+          message: `The simulation ended at ${Math.round(this.nowMs)} ms, and the core had not come together.`,
+        },
+        null,
+      )
     }
     if (this.violation !== null && !this.#isGoingOn) return
     const judged = this.#store?.judge() ?? judge(this.#workload.history())
@@ -150,8 +177,14 @@ export class Simulation {
     const { counts } = this.#trace
     const { core, progressAfterMs, convergedAfterMs, elections, stateHash } = this.#liveness
     return {
-      plan: this.plan, violation: this.violation, virtualMs: this.nowMs, replayHash: this.replayHash, stateHash,
-      counts: { ...counts }, coverage: this.#trace.coverage(), linearizability: this.#verdict,
+      plan: this.plan,
+      violation: this.violation,
+      virtualMs: this.nowMs,
+      replayHash: this.replayHash,
+      stateHash,
+      counts: { ...counts },
+      coverage: this.#trace.coverage(),
+      linearizability: this.#verdict,
       liveness: { core: core.map(({ id }) => id), progressAfterMs, convergedAfterMs, elections },
     }
   }
@@ -162,13 +195,20 @@ export class Simulation {
   }
 
   nodes(): readonly NodeSummary[] {
-    return this.#cluster.nodes.filter((node) => node.copy === 0).map((node) => {
-      const status = node.isUp ? node.machine.status() : null
-      return {
-        id: node.id, isUp: node.isUp, isPaused: node.isPaused, isRotten: node.isRotten, isByzantine: node.isByzantine,
-        role: status?.role ?? null, term: status?.term ?? null,
-      }
-    })
+    return this.#cluster.nodes
+      .filter((node) => node.copy === 0)
+      .map((node) => {
+        const status = node.isUp ? node.machine.status() : null
+        return {
+          id: node.id,
+          isUp: node.isUp,
+          isPaused: node.isPaused,
+          isRotten: node.isRotten,
+          isByzantine: node.isByzantine,
+          role: status?.role ?? null,
+          term: status?.term ?? null,
+        }
+      })
   }
 
   /** The log of a node from index `from` up to but not including `to`. */
@@ -183,14 +223,22 @@ export class Simulation {
     }
     const entries = node.disk.watched(() => node.machine.entries(from, to)) ?? []
     return entries.map(({ index, term, kind, command }) => ({
-      index, epoch: this.#cluster.adapter.epochText(node.machine, term), kind, command: command === null ? null : this.#cluster.describeCommand(command), state: stateOf(index),
+      index,
+      epoch: this.#cluster.adapter.epochText(node.machine, term),
+      kind,
+      command: command === null ? null : this.#cluster.describeCommand(command),
+      state: stateOf(index),
     }))
   }
 
   /** The plan with `fault` added at this time: a fork is a new simulation of it, run to the same time. */
   inject(fault: FaultEvent): SimulationPlan {
     const lengthMs = 'untilMs' in fault ? fault.untilMs - fault.atMs : 0
-    const now = { ...fault, atMs: this.nowMs, ...('untilMs' in fault ? { untilMs: this.nowMs + lengthMs } : {}) } as FaultEvent
+    const now = {
+      ...fault,
+      atMs: this.nowMs,
+      ...('untilMs' in fault ? { untilMs: this.nowMs + lengthMs } : {}),
+    } as FaultEvent
     return { ...this.plan, faults: [...this.plan.faults, now] }
   }
 }

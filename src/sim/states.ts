@@ -28,12 +28,24 @@ export class States {
     const { plan, trace } = this.#cluster
     const application: CountedMachine = new CountedMachine(
       {
-        sessionsMax: plan.workload.sessionsMax, ...(plan.script && { endedMax: plan.workload.sessionsMax }),
-        onUndone: plan.options.tentative === true ? () => { trace.did('tentative-undone') } : null,
+        sessionsMax: plan.workload.sessionsMax,
+        ...(plan.script && { endedMax: plan.workload.sessionsMax }),
+        onUndone:
+          plan.options.tentative === true
+            ? () => {
+                trace.did('tentative-undone')
+              }
+            : null,
       },
-      (order, command, reply, hash) => { this.applied(node, order, command, reply, hash) },
-      (order) => { this.restored(node, application, order) },
-      () => { this.snapshotTaken(node) },
+      (order, command, reply, hash) => {
+        this.applied(node, order, command, reply, hash)
+      },
+      (order) => {
+        this.restored(node, application, order)
+      },
+      () => {
+        this.snapshotTaken(node)
+      },
     )
     return application
   }
@@ -42,11 +54,19 @@ export class States {
     if (node.isByzantine) return
     const cluster = this.#cluster
     const { ledger, trace } = cluster
-    const broken = ledger.applied(node.id, order, command, reply, isForgetful) ??
+    const broken =
+      ledger.applied(node.id, order, command, reply, isForgetful) ??
       (ledger.isDue(order) || cluster.plan.script ? ledger.state(node.id, order, hash()) : null)
     if (ledger.isRepeated) trace.did('duplicate-reply')
     if (broken !== null) cluster.fail(broken, node.id)
-    if (trace.isTold) trace.tell({ kind: 'applied', atMs: cluster.nowMs, node: node.id, order, command: cluster.describeCommand(command) })
+    if (trace.isTold)
+      trace.tell({
+        kind: 'applied',
+        atMs: cluster.nowMs,
+        node: node.id,
+        order,
+        command: cluster.describeCommand(command),
+      })
   }
 
   /** Entries were given back, or replaced by those of another leader. */
@@ -68,7 +88,14 @@ export class States {
     const { phases, trace, nowMs } = this.#cluster
     phases.snapshot(nowMs)
     trace.did('snapshot-taken')
-    if (trace.isTold) trace.tell({ kind: 'snapshot', atMs: nowMs, node: node.id, index: node.machine.status().appliedIndex, what: 'taken' })
+    if (trace.isTold)
+      trace.tell({
+        kind: 'snapshot',
+        atMs: nowMs,
+        node: node.id,
+        index: node.machine.status().appliedIndex,
+        what: 'taken',
+      })
   }
 
   installed(node: SimulatedNode, index: number): void {
@@ -83,9 +110,14 @@ export class States {
     const { ledger, trace } = this.#cluster
     trace.hash.number(order)
     if (node.isByzantine) return
-    const broken = order > ledger.length
-      ? { invariant: 'State Machine Safety', source: SOURCES.stateMachineSafety, message: `${node.id} restored a state of ${order} commands; only ${ledger.length} were ever applied.` }
-      : ledger.state(node.id, order, application.hash())
+    const broken =
+      order > ledger.length
+        ? {
+            invariant: 'State Machine Safety',
+            source: SOURCES.stateMachineSafety,
+            message: `${node.id} restored a state of ${order} commands; only ${ledger.length} were ever applied.`,
+          }
+        : ledger.state(node.id, order, application.hash())
     if (broken !== null) this.#cluster.fail(broken, node.id)
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Independent streams of randomness by name: what one link, node, client or disk draws does not depend on what any other draws, so
- * that a plan with one fault less gives the same run everywhere else.
+ * Independent streams of randomness by name: what one link, node, client or disk draws does not depend on what any
+ * other draws, so that a plan with one fault less gives the same run everywhere else.
  */
 import { seededRandom, type Random } from '../core/base'
 
@@ -21,7 +21,8 @@ export function pick<Item>(random: Random, items: readonly Item[]): Item | undef
 }
 
 /** The same of items that are named one by one. */
-export const one = <Item>(random: Random, ...items: readonly Item[]): Item => items[random.integer(0, items.length)] as Item
+export const one = <Item>(random: Random, ...items: readonly Item[]): Item =>
+  items[random.integer(0, items.length)] as Item
 
 /** Exponential with the given mean; at most twenty times the mean. */
 export function exponential(random: Random, mean: number): number {

@@ -1,4 +1,7 @@
-/** A running 64-bit fingerprint over all that happens, in two 32-bit lanes. Two runs are the same run where it is equal at every step. */
+/**
+ * A running 64-bit fingerprint over all that happens, in two 32-bit lanes. Two runs are the same run where it is equal
+ * at every step.
+ */
 export class TraceHash {
   #a = 0x9747b28c
   #b = 0x5bd1e995
@@ -25,7 +28,12 @@ export class TraceHash {
     this.#word(length)
     let at = 0
     for (const end = length & ~3; at < end; at += 4) {
-      this.#word((value[at] as number) | ((value[at + 1] as number) << 8) | ((value[at + 2] as number) << 16) | ((value[at + 3] as number) << 24))
+      this.#word(
+        (value[at] as number) |
+          ((value[at + 1] as number) << 8) |
+          ((value[at + 2] as number) << 16) |
+          ((value[at + 3] as number) << 24),
+      )
     }
     for (; at < length; at++) this.#word(value[at] as number)
   }

@@ -8,8 +8,19 @@ type Mutable<T> = { -readonly [Name in keyof T]: T[Name] }
 export class Trace {
   readonly hash = new TraceHash()
   readonly counts: Mutable<SimulationCounts> = {
-    steps: 0, messagesSent: 0, messagesDelivered: 0, messagesDropped: 0, messagesDuplicated: 0, messagesReordered: 0, crashes: 0, restarts: 0,
-    flushes: 0, operationsOk: 0, operationsFailed: 0, operationsUnknown: 0, invariantEvaluations: 0,
+    steps: 0,
+    messagesSent: 0,
+    messagesDelivered: 0,
+    messagesDropped: 0,
+    messagesDuplicated: 0,
+    messagesReordered: 0,
+    crashes: 0,
+    restarts: 0,
+    flushes: 0,
+    operationsOk: 0,
+    operationsFailed: 0,
+    operationsUnknown: 0,
+    invariantEvaluations: 0,
   }
   readonly #cells = new Map<FaultKind, Map<Phase, number>>()
   readonly #deeds = new Map<Deed, number>()

@@ -1,6 +1,7 @@
 /**
- * Twins (Bano et al. 2021): two copies of one correct node run under one identity. A router lets each of the others be heard by one of the
- * two, anew from time to time; both speak to all. That brings about equivocation, double votes and amnesia with no attack code.
+ * Twins (Bano et al. 2021): two copies of one correct node run under one identity. A router lets each of the others be
+ * heard by one of the two, anew from time to time; both speak to all. That brings about equivocation, double votes and
+ * amnesia with no attack code.
  */
 import { seededRandom } from '../core/base'
 import type { SimulatedNode } from './node'

@@ -20,40 +20,132 @@ export type DropReason = 'loss' | 'partition' | 'node-down' | 'dropped'
 export type TraceEvent =
   /** `id` is of this copy; a duplicate has an id of its own. */
   | {
-    readonly kind: 'sent'; readonly atMs: number; readonly id: number; readonly from: string; readonly to: string; readonly message: string
-    readonly bytes: number; readonly deliverAtMs: number; readonly isDuplicate: boolean
-  }
-  | { readonly kind: 'delivered'; readonly atMs: number; readonly id: number; readonly from: string; readonly to: string; readonly message: string }
+      readonly kind: 'sent'
+      readonly atMs: number
+      readonly id: number
+      readonly from: string
+      readonly to: string
+      readonly message: string
+      readonly bytes: number
+      readonly deliverAtMs: number
+      readonly isDuplicate: boolean
+    }
   | {
-    readonly kind: 'dropped'; readonly atMs: number; readonly id: number; readonly from: string; readonly to: string; readonly message: string
-    readonly why: DropReason
-  }
+      readonly kind: 'delivered'
+      readonly atMs: number
+      readonly id: number
+      readonly from: string
+      readonly to: string
+      readonly message: string
+    }
+  | {
+      readonly kind: 'dropped'
+      readonly atMs: number
+      readonly id: number
+      readonly from: string
+      readonly to: string
+      readonly message: string
+      readonly why: DropReason
+    }
   /** `epoch`: a term, ballot or view as its protocol writes it. */
-  | { readonly kind: 'role'; readonly atMs: number; readonly node: string; readonly role: string; readonly epoch: string; readonly why: string }
+  | {
+      readonly kind: 'role'
+      readonly atMs: number
+      readonly node: string
+      readonly role: string
+      readonly epoch: string
+      readonly why: string
+    }
   | { readonly kind: 'term'; readonly atMs: number; readonly node: string; readonly epoch: string }
-  | { readonly kind: 'leader'; readonly atMs: number; readonly node: string; readonly leader: string | null; readonly epoch: string }
-  | { readonly kind: 'members'; readonly atMs: number; readonly node: string; readonly members: readonly string[]; readonly index: number }
-  | { readonly kind: 'misbehaviour'; readonly atMs: number; readonly node: string; readonly of: string; readonly what: string }
+  | {
+      readonly kind: 'leader'
+      readonly atMs: number
+      readonly node: string
+      readonly leader: string | null
+      readonly epoch: string
+    }
+  | {
+      readonly kind: 'members'
+      readonly atMs: number
+      readonly node: string
+      readonly members: readonly string[]
+      readonly index: number
+    }
+  | {
+      readonly kind: 'misbehaviour'
+      readonly atMs: number
+      readonly node: string
+      readonly of: string
+      readonly what: string
+    }
   | { readonly kind: 'crash'; readonly atMs: number; readonly node: string; readonly why: string }
   | { readonly kind: 'restart'; readonly atMs: number; readonly node: string; readonly records: number }
   /** It does not start: what its disk holds is damaged. */
   | { readonly kind: 'rotten'; readonly atMs: number; readonly node: string; readonly why: string }
   /** `fault` is its place in the plan's schedule; `what` names the members that it struck. */
-  | { readonly kind: 'fault-began'; readonly atMs: number; readonly fault: number; readonly what: FaultEvent; readonly phase: Phase; readonly text: string }
-  | { readonly kind: 'fault-ended'; readonly atMs: number; readonly fault: number; readonly what: FaultEvent; readonly text: string }
   | {
-    readonly kind: 'invoked'; readonly atMs: number; readonly client: string; readonly operation: number; readonly f: string; readonly key: string
-    readonly value: string | null
-  }
+      readonly kind: 'fault-began'
+      readonly atMs: number
+      readonly fault: number
+      readonly what: FaultEvent
+      readonly phase: Phase
+      readonly text: string
+    }
   | {
-    readonly kind: 'completed'; readonly atMs: number; readonly client: string; readonly operation: number; readonly f: string; readonly key: string
-    readonly outcome: 'ok' | 'fail' | 'unknown'; readonly value: string | null; readonly node: string | null
-  }
-  | { readonly kind: 'committed'; readonly atMs: number; readonly node: string; readonly from: number; readonly to: number }
+      readonly kind: 'fault-ended'
+      readonly atMs: number
+      readonly fault: number
+      readonly what: FaultEvent
+      readonly text: string
+    }
+  | {
+      readonly kind: 'invoked'
+      readonly atMs: number
+      readonly client: string
+      readonly operation: number
+      readonly f: string
+      readonly key: string
+      readonly value: string | null
+    }
+  | {
+      readonly kind: 'completed'
+      readonly atMs: number
+      readonly client: string
+      readonly operation: number
+      readonly f: string
+      readonly key: string
+      readonly outcome: 'ok' | 'fail' | 'unknown'
+      readonly value: string | null
+      readonly node: string | null
+    }
+  | {
+      readonly kind: 'committed'
+      readonly atMs: number
+      readonly node: string
+      readonly from: number
+      readonly to: number
+    }
   /** `order` is the place in the order of all commands. */
-  | { readonly kind: 'applied'; readonly atMs: number; readonly node: string; readonly order: number; readonly command: string }
-  | { readonly kind: 'snapshot'; readonly atMs: number; readonly node: string; readonly index: number; readonly what: 'taken' | 'installed' }
-  | { readonly kind: 'phase'; readonly atMs: number; readonly phase: 'liveness' | 'quiet' | 'ended'; readonly core: readonly string[] }
+  | {
+      readonly kind: 'applied'
+      readonly atMs: number
+      readonly node: string
+      readonly order: number
+      readonly command: string
+    }
+  | {
+      readonly kind: 'snapshot'
+      readonly atMs: number
+      readonly node: string
+      readonly index: number
+      readonly what: 'taken' | 'installed'
+    }
+  | {
+      readonly kind: 'phase'
+      readonly atMs: number
+      readonly phase: 'liveness' | 'quiet' | 'ended'
+      readonly core: readonly string[]
+    }
   | { readonly kind: 'violated'; readonly atMs: number; readonly violation: Violation }
 
 /** One place of one node's log, for logs drawn side by side. */
@@ -87,10 +179,40 @@ export interface SimulationCounts {
 
 /** Things that a simulation is meant to bring about; a campaign in which one never happened has not tried it. */
 export const DEEDS = [
-  'election', 'leader-change', 'snapshot-taken', 'snapshot-installed', 'member-added', 'member-removed', 'config-change', 'truncation', 'lease-read', 'index-read',
-  'follower-read', 'leadership-transfer', 'view-change', 'state-transfer', 'torn-write', 'lost-write', 'corruption-found', 'fail-stop', 'client-retry', 'duplicate-reply',
-  'message-reordered', 'message-duplicated', 'misbehaviour-proved', 'equivocation', 'log-compacted', 'pause-over-election', 'tentative-reply', 'tentative-undone',
-  'session-expired', 'refill', 'siblings-read', 'rest', 'true-hint', 'false-hint',
+  'election',
+  'leader-change',
+  'snapshot-taken',
+  'snapshot-installed',
+  'member-added',
+  'member-removed',
+  'config-change',
+  'truncation',
+  'lease-read',
+  'index-read',
+  'follower-read',
+  'leadership-transfer',
+  'view-change',
+  'state-transfer',
+  'torn-write',
+  'lost-write',
+  'corruption-found',
+  'fail-stop',
+  'client-retry',
+  'duplicate-reply',
+  'message-reordered',
+  'message-duplicated',
+  'misbehaviour-proved',
+  'equivocation',
+  'log-compacted',
+  'pause-over-election',
+  'tentative-reply',
+  'tentative-undone',
+  'session-expired',
+  'refill',
+  'siblings-read',
+  'rest',
+  'true-hint',
+  'false-hint',
 ] as const
 /** The same of sharded clusters: of all, of moves, and of transactions and sagas. */
 export const SHARD_DEEDS = {
@@ -118,7 +240,12 @@ export interface SimulationReport {
   readonly coverage: Coverage
   readonly linearizability: LinearizabilityVerdict
   /** Committed after the healing, elections in the liveness phase. */
-  readonly liveness: { readonly core: readonly string[]; readonly progressAfterMs: number | null; readonly convergedAfterMs: number | null; readonly elections: number }
+  readonly liveness: {
+    readonly core: readonly string[]
+    readonly progressAfterMs: number | null
+    readonly convergedAfterMs: number | null
+    readonly elections: number
+  }
 }
 
 export interface NodeSummary {

@@ -27,10 +27,13 @@ describe.each(SCENARIOS.map((scenario) => [scenario.id, scenario] as const))('%s
     expect(guess.options[guess.answer]).toBeDefined()
   })
 
-  it.each(['holds', 'breaks'] as const)('offers the settings of %s, and its runs depend only on its assumptions', (half) => {
-    expect(sensible(scenario, settingsOf(scenario, half)).notes).toEqual([])
-    expect(JSON.stringify(tuned<unknown>(scenario.runs, settingsOf(scenario, half)))).not.toContain('"$"')
-  })
+  it.each(['holds', 'breaks'] as const)(
+    'offers the settings of %s, and its runs depend only on its assumptions',
+    (half) => {
+      expect(sensible(scenario, settingsOf(scenario, half)).notes).toEqual([])
+      expect(JSON.stringify(tuned<unknown>(scenario.runs, settingsOf(scenario, half)))).not.toContain('"$"')
+    },
+  )
 
   it.runIf('without' in breaks)('takes away the assumption that it names', () => {
     const without = 'without' in breaks ? breaks.without : ''

@@ -8,7 +8,18 @@ export type { Ask, Awaited, ClusterShape, ProcessSide, ProcessStep } from './pro
 export type { Deed, Look, RealOperation, RealSide, RunRecord, Sight } from './processes/record'
 export { isIn } from './processes/states'
 export { SHORT_PATIENCE_MS, stagesOf } from './processes/words'
-export { CHAPTERS, type Assumption, type Chapter, type Half, type Picture, type Runs, type Scenario, type Setting, type Settings, type Tunable } from './scenario'
+export {
+  CHAPTERS,
+  type Assumption,
+  type Chapter,
+  type Half,
+  type Picture,
+  type Runs,
+  type Scenario,
+  type Setting,
+  type Settings,
+  type Tunable,
+} from './scenario'
 export { SEED_MAX, sensible, settingsOf, tuned } from './settings'
 export type { Text } from './text'
 export { judgePlans, outcomeOf, plansOf, runTrial, type Trial, type TrialSide } from './trial'

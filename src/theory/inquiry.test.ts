@@ -6,21 +6,41 @@ import quorum from './scenarios/quorum-replication'
 import readYourWrites from './scenarios/read-your-writes'
 
 const TEXT = { en: 'so it went', zh: '如此' }
-const trial = (seed: number | null, outcome: Outcome): Trial =>
-  ({ seed: seed ?? -1, outcome, sides: [{ title: TEXT }], findings: [{ check: 'some', side: 0, outcome, label: TEXT, clause: TEXT, reason: null }] })
-const limited = (scenario: Scenario, runsMax: number): Scenario => ({ ...scenario, breaks: { ...scenario.breaks, runsMax } })
+const trial = (seed: number | null, outcome: Outcome): Trial => ({
+  seed: seed ?? -1,
+  outcome,
+  sides: [{ title: TEXT }],
+  findings: [{ check: 'some', side: 0, outcome, label: TEXT, clause: TEXT, reason: null }],
+})
+const limited = (scenario: Scenario, runsMax: number): Scenario => ({
+  ...scenario,
+  breaks: { ...scenario.breaks, runsMax },
+})
 
 describe('an inquiry', () => {
   it('goes on from the seed until a run breaks, and says how many it took', () => {
     const inquiry = new Inquiry(readYourWrites, { half: 'breaks', seed: SEED_MAX })
     expect(inquiry.add(trial(inquiry.nextSeed, 'kept'))).toMatchObject({ isDone: false, asExpected: false })
     expect(inquiry.add(trial(inquiry.nextSeed, 'broken'))).toMatchObject({
-      isDone: true, asExpected: true, runs: 2, sentence: { en: 'It breaks without the assumption “Ann sends the token of her session”: so it went; it took 2 runs, up to seed 0.' },
+      isDone: true,
+      asExpected: true,
+      runs: 2,
+      sentence: {
+        en: 'It breaks without the assumption “Ann sends the token of her session”: so it went; it took 2 runs, up to seed 0.',
+      },
     })
   })
 
-  it.each([['holds', 'broken'], ['holds', 'undecided'], ['breaks', 'kept'], ['breaks', 'undecided']] as const)('is not as expected if %s ends %s', (half, outcome) => {
-    expect(new Inquiry(limited(readYourWrites, 1), { half }).add(trial(1, outcome))).toMatchObject({ isDone: true, asExpected: false })
+  it.each([
+    ['holds', 'broken'],
+    ['holds', 'undecided'],
+    ['breaks', 'kept'],
+    ['breaks', 'undecided'],
+  ] as const)('is not as expected if %s ends %s', (half, outcome) => {
+    expect(new Inquiry(limited(readYourWrites, 1), { half }).add(trial(1, outcome))).toMatchObject({
+      isDone: true,
+      asExpected: false,
+    })
   })
 
   it.each(['broken', 'undecided'] as const)('does not say that a search found nothing if one run was %s', (outcome) => {
@@ -32,20 +52,29 @@ describe('an inquiry', () => {
 
   it('does not count a run that decided nothing as one that held', () => {
     const inquiry = new Inquiry(limited(readYourWrites, 3), { half: 'breaks' })
-    const [, , last] = (['kept', 'undecided', 'kept'] as const).map((outcome) => inquiry.add(trial(inquiry.nextSeed, outcome)))
+    const [, , last] = (['kept', 'undecided', 'kept'] as const).map((outcome) =>
+      inquiry.add(trial(inquiry.nextSeed, outcome)),
+    )
     expect(last?.sentence.en).toBe('It holds in 2 of 3 runs, and the rest decided nothing; in the last, so it went.')
   })
 
   it('turns when the reader changes an assumption', () => {
-    const labels = (scenario: Scenario, settings: Record<string, boolean>): string[] => new Inquiry(scenario, { half: 'holds', settings }).finish().trial.findings.map(({ label }) => label.en)
+    const labels = (scenario: Scenario, settings: Record<string, boolean>): string[] =>
+      new Inquiry(scenario, { half: 'holds', settings }).finish().trial.findings.map(({ label }) => label.en)
     expect(labels(quorum, { writeBack: false })).toEqual(['finished writes seen', 'inconsistent'])
-    expect(new Inquiry(cap, { half: 'holds' }).finish().sentence.en)
-      .toBe('It holds: “Raft register” is consistent, unavailable, cut between its clients; “Gossiping register” is inconsistent, available, cut between its clients.')
-    expect(new Set(labels(cap, { cut: false }))).toEqual(new Set(['consistent', 'available', 'not cut between its clients']))
+    expect(new Inquiry(cap, { half: 'holds' }).finish().sentence.en).toBe(
+      'It holds: “Raft register” is consistent, unavailable, cut between its clients; “Gossiping register” is inconsistent, available, cut between its clients.',
+    )
+    expect(new Set(labels(cap, { cut: false }))).toEqual(
+      new Set(['consistent', 'available', 'not cut between its clients']),
+    )
   })
 
   it('would refute CAP if one side kept every check', () => {
-    const withoutP: Scenario = { ...cap, runs: { ...cap.runs, checks: [{ name: 'linearizable' }, { name: 'available' }] } }
+    const withoutP: Scenario = {
+      ...cap,
+      runs: { ...cap.runs, checks: [{ name: 'linearizable' }, { name: 'available' }] },
+    }
     expect(new Inquiry(withoutP, { half: 'holds', settings: { cut: false } }).finish().outcome).toBe('breaks')
   })
 

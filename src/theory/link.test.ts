@@ -17,7 +17,12 @@ describe('a link or a file', () => {
   })
 
   it('names only what differs', () => {
-    const link = linkOf({ id: 'quorum-replication', half: 'holds', seed: 7, settings: { n: 5, r: 2, w: 2, writeBack: false } })
+    const link = linkOf({
+      id: 'quorum-replication',
+      half: 'holds',
+      seed: 7,
+      settings: { n: 5, r: 2, w: 2, writeBack: false },
+    })
     expect(link).toBe(`${QUORUM}?v=1&seed=7&n=5&writeBack=off`)
     expect([isLink(` ${link}\n`), isLink('cap'), isLink('quorate://theoryx')]).toEqual([true, false, false])
   })
@@ -38,8 +43,16 @@ describe('a link or a file', () => {
     expect(notesOf(opened)).toContain(note)
   })
 
-  it.each([['-3', 0], ['1e99', 2 ** 32 - 1], ['2.6', 3], ['many', 1]])('takes the seed %s for %d', (given, seed) => {
-    expect(readLink(`${QUORUM}?seed=${given}`)).toMatchObject({ shared: { seed }, notes: [{ en: expect.stringContaining('The seed cannot be') as string }] })
+  it.each([
+    ['-3', 0],
+    ['1e99', 2 ** 32 - 1],
+    ['2.6', 3],
+    ['many', 1],
+  ])('takes the seed %s for %d', (given, seed) => {
+    expect(readLink(`${QUORUM}?seed=${given}`)).toMatchObject({
+      shared: { seed },
+      notes: [{ en: expect.stringContaining('The seed cannot be') as string }],
+    })
   })
 
   it('opens the cards for an unknown scenario, and quotes little of it', () => {
@@ -52,12 +65,16 @@ describe('a link or a file', () => {
 
   it('gives sensible settings whatever it holds', () => {
     const fields = fc.dictionary(fc.constantFrom('n', 'r', 'w', 'writeBack', 'toString', 'x'), fc.jsonValue())
-    fc.assert(fc.property(fields, fc.jsonValue(), fc.string(), (settings, other, text) => {
-      const files = [{ settings }, { version: other, half: other, seed: other, settings: other }].map((rest) => JSON.stringify({ scenario: 'quorum-replication', ...rest }))
-      for (const { shared } of [...files.map(readFile), readLink(`${QUORUM}?${text}`)]) {
-        const scenario = scenarioOf(shared?.id ?? '')
-        expect(scenario && shared && sensible(scenario, shared.settings).notes).toEqual([])
-      }
-    }))
+    fc.assert(
+      fc.property(fields, fc.jsonValue(), fc.string(), (settings, other, text) => {
+        const files = [{ settings }, { version: other, half: other, seed: other, settings: other }].map((rest) =>
+          JSON.stringify({ scenario: 'quorum-replication', ...rest }),
+        )
+        for (const { shared } of [...files.map(readFile), readLink(`${QUORUM}?${text}`)]) {
+          const scenario = scenarioOf(shared?.id ?? '')
+          expect(scenario && shared && sensible(scenario, shared.settings).notes).toEqual([])
+        }
+      }),
+    )
   })
 })

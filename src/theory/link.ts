@@ -27,11 +27,14 @@ export interface Opened {
 export function linkOf({ id, half, seed, settings }: Shared): string {
   const scenario = scenarioOf(id)
   const usual = scenario ? settingsOf(scenario, half) : {}
-  const changed = Object.entries(settings).filter(([name, value]) => usual[name] !== value).map(([name, value]) => `${name}=${encodeURIComponent(settingInWords(value))}`)
+  const changed = Object.entries(settings)
+    .filter(([name, value]) => usual[name] !== value)
+    .map(([name, value]) => `${name}=${encodeURIComponent(settingInWords(value))}`)
   return `${PREFIX}/${id}?${[`v=${VERSION}`, ...(half === 'breaks' ? ['half=breaks'] : []), `seed=${seed}`, ...changed].join('&')}`
 }
 
-export const fileOf = ({ id, half, seed, settings }: Shared): string => `${JSON.stringify({ version: VERSION, scenario: id, half, seed, settings }, null, 2)}\n`
+export const fileOf = ({ id, half, seed, settings }: Shared): string =>
+  `${JSON.stringify({ version: VERSION, scenario: id, half, seed, settings }, null, 2)}\n`
 
 export const isLink = (text: string): boolean => LINK.test(text.trim().slice(0, SHARED_CHARACTERS_MAX))
 
@@ -47,11 +50,19 @@ const unreadable = (en: string, zh: string): Opened => ({ shared: null, notes: [
 
 export function readLink(text: string): Opened {
   const match = LINK.exec(text.trim().slice(0, SHARED_CHARACTERS_MAX))
-  if (match === null) return unreadable(`This is no link to a scenario. Such a link begins with ${PREFIX}/.`, `这不是场景链接。场景链接以 ${PREFIX}/ 开头。`)
+  if (match === null)
+    return unreadable(
+      `This is no link to a scenario. Such a link begins with ${PREFIX}/.`,
+      `这不是场景链接。场景链接以 ${PREFIX}/ 开头。`,
+    )
   const [, path = '', query = ''] = match
   const id = decoded(path).replace(/\/$/, '')
   if (id === '') return { shared: null, notes: [] }
-  const pairs = query.split('&').filter((pair) => pair !== '').map((pair) => pair.split('=').map(decoded)).map(([name = '', ...value]) => [name, value.join('=')] as const)
+  const pairs = query
+    .split('&')
+    .filter((pair) => pair !== '')
+    .map((pair) => pair.split('=').map(decoded))
+    .map(([name = '', ...value]) => [name, value.join('=')] as const)
   const { v: version, half, seed, ...settings } = Object.fromEntries(pairs)
   return opened({ version, scenario: id, half, seed, settings })
 }
@@ -68,18 +79,42 @@ export function readFile(text: string): Opened {
 
 function opened(given: { readonly [Name in 'version' | 'scenario' | 'half' | 'seed' | 'settings']?: unknown }): Opened {
   const scenario = typeof given.scenario === 'string' ? scenarioOf(given.scenario.toLowerCase()) : null
-  if (scenario === null) return unreadable(`This version has no scenario ${quoted(given.scenario)}. Choose one from the cards.`, `此版本没有${quoted(given.scenario)}这个场景。请从卡片中选择。`)
+  if (scenario === null)
+    return unreadable(
+      `This version has no scenario ${quoted(given.scenario)}. Choose one from the cards.`,
+      `此版本没有${quoted(given.scenario)}这个场景。请从卡片中选择。`,
+    )
   const notes: Text[] = []
   const version = numberOf(given.version ?? VERSION)
-  if (version > VERSION) notes.push({ en: 'These settings are from a newer version. Those that this version knows are used.', zh: '这些设置来自更新的版本，已采用本版本认识的部分。' })
-  else if (version !== VERSION) notes.push({ en: `There is no version ${quoted(given.version)}, so the settings are read as version ${VERSION}.`, zh: `没有${quoted(given.version)}这个版本，已按版本 ${VERSION} 读取。` })
+  if (version > VERSION)
+    notes.push({
+      en: 'These settings are from a newer version. Those that this version knows are used.',
+      zh: '这些设置来自更新的版本，已采用本版本认识的部分。',
+    })
+  else if (version !== VERSION)
+    notes.push({
+      en: `There is no version ${quoted(given.version)}, so the settings are read as version ${VERSION}.`,
+      zh: `没有${quoted(given.version)}这个版本，已按版本 ${VERSION} 读取。`,
+    })
   const half = given.half === 'breaks' ? 'breaks' : 'holds'
-  if ((given.half ?? half) !== half) notes.push({ en: `There is no half ${quoted(given.half)}, so “holds” opens.`, zh: `没有${quoted(given.half)}这一半，已打开“成立”。` })
+  if ((given.half ?? half) !== half)
+    notes.push({
+      en: `There is no half ${quoted(given.half)}, so “holds” opens.`,
+      zh: `没有${quoted(given.half)}这一半，已打开“成立”。`,
+    })
   const asked = numberOf(given.seed ?? scenario.seed)
   const seed = Number.isNaN(asked) ? scenario.seed : Math.max(0, Math.min(SEED_MAX, Math.round(asked)))
-  if (seed !== asked) notes.push({ en: `The seed cannot be ${quoted(given.seed)}, so it is ${seed}.`, zh: `种子不能取${quoted(given.seed)}，已改为 ${seed}。` })
+  if (seed !== asked)
+    notes.push({
+      en: `The seed cannot be ${quoted(given.seed)}, so it is ${seed}.`,
+      zh: `种子不能取${quoted(given.seed)}，已改为 ${seed}。`,
+    })
   const isRecord = typeof given.settings === 'object' && !Array.isArray(given.settings)
-  if (!isRecord && given.settings !== undefined) notes.push({ en: 'The settings cannot be read, so the usual ones are used.', zh: '无法读取这些设置，已使用默认设置。' })
-  const { settings, notes: changes } = sensible(scenario, isRecord ? { ...given.settings as object } : {}, half)
+  if (!isRecord && given.settings !== undefined)
+    notes.push({
+      en: 'The settings cannot be read, so the usual ones are used.',
+      zh: '无法读取这些设置，已使用默认设置。',
+    })
+  const { settings, notes: changes } = sensible(scenario, isRecord ? { ...(given.settings as object) } : {}, half)
   return { shared: { id: scenario.id, half, seed, settings }, notes: [...notes, ...changes] }
 }

@@ -35,17 +35,36 @@ interface Named {
 export type Assumption =
   | (Named & { readonly kind: 'switch'; readonly value: boolean })
   /** `atMost` names an earlier slider that this one cannot pass. */
-  | (Named & { readonly kind: 'slider'; readonly value: number; readonly min: number; readonly max: number; readonly step: number; readonly unit?: 'ms' | '%'; readonly atMost?: string })
-  | (Named & { readonly kind: 'choice'; readonly value: string; readonly options: readonly { readonly value: string; readonly label: Text }[] })
+  | (Named & {
+      readonly kind: 'slider'
+      readonly value: number
+      readonly min: number
+      readonly max: number
+      readonly step: number
+      readonly unit?: 'ms' | '%'
+      readonly atMost?: string
+    })
+  | (Named & {
+      readonly kind: 'choice'
+      readonly value: string
+      readonly options: readonly { readonly value: string; readonly label: Text }[]
+    })
 
-/** Stands for a value that depends on the assumption named by `$`. If the setting has no case, the field or the item is left out. */
+/**
+ * Stands for a value that depends on the assumption named by `$`. If the setting has no case, the field or the item is
+ * left out.
+ */
 type Depending<Value> =
   | { readonly $: string; readonly on?: Tunable<Value>; readonly off?: Tunable<Value> }
   | { readonly $: string; readonly cases: Readonly<Record<string, Tunable<Value>>> }
   /** The setting itself; of a slider, `setting * times + plus`. */
   | { readonly $: string; readonly times?: number; readonly plus?: number }
 
-type TunableParts<Value> = Value extends readonly (infer Item)[] ? readonly Tunable<Item>[] : Value extends object ? { readonly [Name in keyof Value]: Tunable<Value[Name]> } : Value
+type TunableParts<Value> = Value extends readonly (infer Item)[]
+  ? readonly Tunable<Item>[]
+  : Value extends object
+    ? { readonly [Name in keyof Value]: Tunable<Value[Name]> }
+    : Value
 
 /** Data in which any part may depend on an assumption. `tuned` puts the settings in. */
 export type Tunable<Value> = Depending<Value> | TunableParts<Value>
@@ -93,7 +112,18 @@ export interface QuantumRuns {
 export type Runs = (RealRuns & { readonly kind: 'processes' }) | SimulationRuns | ShardRuns | QuantumRuns
 
 /** The widget that shows the point best, beside the drawing of the cluster. */
-export type Picture = 'sheet' | 'topology' | 'history' | 'messages' | 'delays' | 'epochs' | 'logs' | 'ring' | 'commit' | 'saga' | 'quantum'
+export type Picture =
+  | 'sheet'
+  | 'topology'
+  | 'history'
+  | 'messages'
+  | 'delays'
+  | 'epochs'
+  | 'logs'
+  | 'ring'
+  | 'commit'
+  | 'saga'
+  | 'quantum'
 
 export type Half = 'holds' | 'breaks'
 
@@ -109,7 +139,9 @@ export interface Breaks {
   readonly runsMax: number
 }
 
-/** The second half of a statement that says that something cannot be: it looks for a counterexample, and must find none. */
+/**
+ * The second half of a statement that says that something cannot be: it looks for a counterexample, and must find none.
+ */
 export interface Search {
   readonly says: Text
   /** Each run takes one of these sides, in turn. */

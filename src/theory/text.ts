@@ -4,7 +4,10 @@ export interface Text {
   readonly zh: string
 }
 
-export const joined = (texts: readonly Text[], between: Text): Text => ({ en: texts.map(({ en }) => en).join(between.en), zh: texts.map(({ zh }) => zh).join(between.zh) })
+export const joined = (texts: readonly Text[], between: Text): Text => ({
+  en: texts.map(({ en }) => en).join(between.en),
+  zh: texts.map(({ zh }) => zh).join(between.zh),
+})
 
 /** Virtual time, as in "4.25 s". */
 export function seconds(ms: number): Text {

@@ -18,10 +18,17 @@ export interface TrialSide {
   /** What a run of that kind has recorded. */
   readonly shards?: ShardFilm
   readonly quantum?: QuantumRecord
-  /** `new Simulation(plan)` gives the same run again, to step through, fork and draw. Absent if the simulator did not run it. */
+  /**
+   * `new Simulation(plan)` gives the same run again, to step through, fork and draw. Absent if the simulator did not
+   * run it.
+   */
   readonly plan?: SimulationPlan
   /** Of a side without a plan that can be played all the same. A step goes to the next stop. */
-  readonly timeline?: { readonly durationMs: number; readonly stopsMs: readonly number[]; readonly faults?: readonly FaultEvent[] }
+  readonly timeline?: {
+    readonly durationMs: number
+    readonly stopsMs: readonly number[]
+    readonly faults?: readonly FaultEvent[]
+  }
   /** Absent unless real processes ran it. */
   readonly real?: RealSide
 }
@@ -38,7 +45,11 @@ export interface Trial {
 
 /** The outcome of a statement that needs every finding to be kept. */
 export const outcomeOf = (findings: readonly Finding[]): Outcome =>
-  (findings.some(({ outcome }) => outcome === 'broken') ? 'broken' : findings.length > 0 && findings.every(({ outcome }) => outcome === 'kept') ? 'kept' : 'undecided')
+  findings.some(({ outcome }) => outcome === 'broken')
+    ? 'broken'
+    : findings.length > 0 && findings.every(({ outcome }) => outcome === 'kept')
+      ? 'kept'
+      : 'undecided'
 
 export const isNeverAll = ({ runs }: Scenario): boolean => 'claim' in runs
 
@@ -49,42 +60,68 @@ export function outcomeOfSides(scenario: Scenario, bySide: readonly (readonly Fi
   return outcomes.includes('kept') ? 'broken' : outcomes.includes('undecided') ? 'undecided' : 'kept'
 }
 
-const checksOf = ({ runs }: Scenario, settings: Settings): readonly Check[] => (runs.kind === 'simulation' ? tuned<readonly Check[]>(runs.checks, settings) : [])
+const checksOf = ({ runs }: Scenario, settings: Settings): readonly Check[] =>
+  runs.kind === 'simulation' ? tuned<readonly Check[]>(runs.checks, settings) : []
 
 /** Returns the plans of a scenario on the simulator, without running them. */
-export function plansOf(scenario: Scenario, settings: Settings, seed: number, sides = scenario.runs.kind === 'simulation' ? scenario.runs.sides : []): readonly PlannedSide[] {
+export function plansOf(
+  scenario: Scenario,
+  settings: Settings,
+  seed: number,
+  sides = scenario.runs.kind === 'simulation' ? scenario.runs.sides : [],
+): readonly PlannedSide[] {
   const invariants = invariantsOf(checksOf(scenario, settings))
-  return tuned<readonly Side[]>(sides, settings).map(({ title, story }) => ({ title, plan: scriptedPlan(story, seed, invariants) }))
+  return tuned<readonly Side[]>(sides, settings).map(({ title, story }) => ({
+    title,
+    plan: scriptedPlan(story, seed, invariants),
+  }))
 }
 
 /** Runs these plans and judges them by the scenario's checks. A fork is judged so, too. */
 export function judgePlans(scenario: Scenario, settings: Settings, sides: readonly PlannedSide[]): Trial {
   const checks = checksOf(scenario, settings)
   const bySide = sides.map(({ plan }, side) => judgeRun(plan, checks, side))
-  return { seed: present(sides[0], 'a scenario has a side').plan.seed, outcome: outcomeOfSides(scenario, bySide), sides, findings: bySide.flat() }
+  return {
+    seed: present(sides[0], 'a scenario has a side').plan.seed,
+    outcome: outcomeOfSides(scenario, bySide),
+    sides,
+    findings: bySide.flat(),
+  }
 }
 
-const alone = (seed: number, side: TrialSide, findings: readonly Finding[]): Trial => ({ seed, outcome: outcomeOf(findings), sides: [side], findings })
+const alone = (seed: number, side: TrialSide, findings: readonly Finding[]): Trial => ({
+  seed,
+  outcome: outcomeOf(findings),
+  sides: [side],
+  findings,
+})
 
 /** One run with shards. Up to the first of the `forks`, it is the same as without them. */
 export function shardTrial(runs: ShardRuns, settings: Settings, seed: number, forks: readonly ShardFork[] = []): Trial {
   const story = tuned<ShardStory>(runs.story, settings)
-  const shards = filmOf({ ...story, faults: [...story.faults ?? [], ...forks] }, seed)
+  const shards = filmOf({ ...story, faults: [...(story.faults ?? []), ...forks] }, seed)
   const stopsMs = [...shards.steps.map(({ atMs }) => atMs), ...shards.requests.map(({ answeredAtMs }) => answeredAtMs)]
-  return alone(seed, { title: runs.title, shards, timeline: { durationMs: shards.durationMs, stopsMs } }, judgeFilm(shards, runs.checks))
+  return alone(
+    seed,
+    { title: runs.title, shards, timeline: { durationMs: shards.durationMs, stopsMs } },
+    judgeFilm(shards, runs.checks),
+  )
 }
 
 /** One run of a scenario that needs no real process. */
 export function runTrial(scenario: Scenario, settings: Settings, seed: number): Trial {
   const { runs } = scenario
   switch (runs.kind) {
-    case 'shards': return shardTrial(runs, settings, seed)
+    case 'shards':
+      return shardTrial(runs, settings, seed)
     case 'quantum': {
       const quantum = experiment(tuned<QuantumSetup>(runs.setup, settings), seed)
       return alone(seed, { title: runs.title, quantum }, judgeQuantum(quantum))
     }
-    case 'processes': throw new Error(`The scenario ${scenario.id} needs real processes.`)
-    case 'simulation': return judgePlans(scenario, settings, plansOf(scenario, settings, seed))
+    case 'processes':
+      throw new Error(`The scenario ${scenario.id} needs real processes.`)
+    case 'simulation':
+      return judgePlans(scenario, settings, plansOf(scenario, settings, seed))
   }
 }
 

@@ -17,7 +17,10 @@ interface End extends Channel {
   readonly ended: () => void
 }
 
-/** Unsent characters at which a receiver counts as gone: streams are paced, so only a dead connection falls this far behind. */
+/**
+ * Unsent characters at which a receiver counts as gone: streams are paced, so only a dead connection falls this far
+ * behind.
+ */
 const UNSENT_MAX = 32 * 1024 * 1024
 /** Characters of one message of text from a console, whose answers may be larger than its input. */
 const TEXT_MAX = 4 * WIRE_LIMITS.messageBytesMax
@@ -39,7 +42,8 @@ function createEnd(send: (message: unknown) => void, hangUp: () => void): End {
     ended()
   }
   return {
-    close, ended,
+    close,
+    ended,
     post: (message) => {
       if (isClosed) return
       try {
@@ -63,10 +67,14 @@ function createEnd(send: (message: unknown) => void, hangUp: () => void): End {
 
 /** Two channels joined in memory, which behave like a MessagePort: structured clones arrive later, in order. */
 export function channelPair(): readonly [Channel, Channel] {
-  const joinedTo = (peer: () => End): End => createEnd((message) => {
-    const copy: unknown = structuredClone(message)
-    queueMicrotask(() => peer().receive(copy))
-  }, () => queueMicrotask(() => peer().ended()))
+  const joinedTo = (peer: () => End): End =>
+    createEnd(
+      (message) => {
+        const copy: unknown = structuredClone(message)
+        queueMicrotask(() => peer().receive(copy))
+      },
+      () => queueMicrotask(() => peer().ended()),
+    )
   const left: End = joinedTo(() => right)
   const right: End = joinedTo(() => left)
   return [left, right]
@@ -76,7 +84,9 @@ interface MessageEventLike {
   readonly data: unknown
 }
 
-/** What a page's MessagePort, a worker's and Electron's MessagePortMain have in common, and one of two ways to listen. */
+/**
+ * What a page's MessagePort, a worker's and Electron's MessagePortMain have in common, and one of two ways to listen.
+ */
 export interface PortLike {
   postMessage(message: unknown): void
   start?(): void
@@ -86,7 +96,10 @@ export interface PortLike {
 }
 
 export function portChannel(port: PortLike): Channel {
-  const end = createEnd((message) => port.postMessage(message), () => port.close())
+  const end = createEnd(
+    (message) => port.postMessage(message),
+    () => port.close(),
+  )
   const listen = (type: string, listener: (event: MessageEventLike) => void): void => {
     if (port.addEventListener) port.addEventListener(type, listener)
     else port.on?.(type, listener)
@@ -127,11 +140,14 @@ export interface WebSocketLike {
 
 /** The socket must be open. */
 export function webSocketChannel(socket: WebSocketLike): Channel {
-  const end = createEnd((message) => {
-    if (socket.bufferedAmount <= UNSENT_MAX) socket.send(textOf(message))
-    else if (socket.terminate) socket.terminate()
-    else socket.close()
-  }, () => socket.close())
+  const end = createEnd(
+    (message) => {
+      if (socket.bufferedAmount <= UNSENT_MAX) socket.send(textOf(message))
+      else if (socket.terminate) socket.terminate()
+      else socket.close()
+    },
+    () => socket.close(),
+  )
   socket.addEventListener('close', end.ended)
   socket.addEventListener('message', ({ data }) => (typeof data === 'string' ? receiveText(end, data) : end.close()))
   return end
@@ -151,10 +167,13 @@ export interface SocketLike {
 /** One line for each message. @param greeted takes the first line that arrives, which is no message */
 export function socketChannel(socket: SocketLike, greeted?: (line: string) => void, unsentMax = UNSENT_MAX): Channel {
   let greet = greeted
-  const end = createEnd((message) => {
-    if (socket.writableLength <= unsentMax) socket.write(`${textOf(message)}\n`)
-    else socket.destroy()
-  }, () => socket.end(() => socket.destroy()))
+  const end = createEnd(
+    (message) => {
+      if (socket.writableLength <= unsentMax) socket.write(`${textOf(message)}\n`)
+      else socket.destroy()
+    },
+    () => socket.end(() => socket.destroy()),
+  )
   const read = lineReader(WIRE_LIMITS.messageBytesMax, (line) => {
     const first = greet
     greet = undefined

@@ -76,7 +76,10 @@ describe('the console client', () => {
     await settle()
     last().drop()
     await settle()
-    expect(await call).toMatchObject({ ok: false, error: { code: 'disconnected', hint: 'It is not known whether the request took effect.' } })
+    expect(await call).toMatchObject({
+      ok: false,
+      error: { code: 'disconnected', hint: 'It is not known whether the request took effect.' },
+    })
     expect(client.state).toBe('reconnecting')
   })
 
@@ -143,6 +146,10 @@ describe('the console client', () => {
     const name = new Proxy({ clusterId: 'c1', name: 'new' }, {})
     void client.call('clusters.rename', name)
     await settle()
-    expect(last().told[0]).toMatchObject({ t: 'call', name: 'clusters.rename', input: { clusterId: 'c1', name: 'new' } })
+    expect(last().told[0]).toMatchObject({
+      t: 'call',
+      name: 'clusters.rename',
+      input: { clusterId: 'c1', name: 'new' },
+    })
   })
 })

@@ -1,6 +1,6 @@
 /**
- * The end of whoever uses a console: a window, a page in a browser, the command line. Each call ends in a Result within its time.
- * After a lost connection streams are opened again.
+ * The end of whoever uses a console: a window, a page in a browser, the command line. Each call ends in a Result within
+ * its time. After a lost connection streams are opened again.
  */
 import * as v from 'valibot'
 import { fail, ok, type Failure, type Result } from '../core/base'
@@ -35,8 +35,14 @@ export interface CallOptions {
 }
 
 export interface ClientOf<C extends Contract> {
-  call<Name extends CallName<C>>(name: Name, input: InputOf<C[Name]>, options?: CallOptions): Promise<Result<OutputOf<C[Name]>, CodeOf<C[Name]>>>
-  /** Returns the function that closes the stream. `dropped` counts items that were lost because this client was slow. */
+  call<Name extends CallName<C>>(
+    name: Name,
+    input: InputOf<C[Name]>,
+    options?: CallOptions,
+  ): Promise<Result<OutputOf<C[Name]>, CodeOf<C[Name]>>>
+  /**
+   * Returns the function that closes the stream. `dropped` counts items that were lost because this client was slow.
+   */
   open<Name extends StreamName<C>>(
     name: Name,
     input: InputOf<C[Name]>,
@@ -92,11 +98,21 @@ class Client {
   call(name: string, input: unknown, options: CallOptions = {}): Promise<Result<unknown>> {
     if (this.closed) return Promise.resolve(fail('disconnected', 'The connection to the console is closed.'))
     if (options.signal?.aborted) return Promise.resolve(fail('cancelled', 'The request was cancelled.'))
-    if (this.calls.size >= LIMITS.callsWaitingMax) return Promise.resolve(fail('too-large', 'Too many requests are waiting for an answer.', 'Wait a moment and try again.'))
+    if (this.calls.size >= LIMITS.callsWaitingMax)
+      return Promise.resolve(
+        fail('too-large', 'Too many requests are waiting for an answer.', 'Wait a moment and try again.'),
+      )
     const id = this.nextId++
     return new Promise((resolve) => {
       const timeoutMs = options.timeoutMs ?? LIMITS.callTimeoutMs
-      const timer = setTimeout(() => give(fail('disconnected', `The console did not answer within ${Math.round(timeoutMs / 1000)} s.`, 'Try again.'), true), timeoutMs)
+      const timer = setTimeout(
+        () =>
+          give(
+            fail('disconnected', `The console did not answer within ${Math.round(timeoutMs / 1000)} s.`, 'Try again.'),
+            true,
+          ),
+        timeoutMs,
+      )
       const onAbort = (): void => give(fail('cancelled', 'The request was cancelled.'), true)
       const give = (result: Result<unknown>, cancel = false): void => {
         clearTimeout(timer)
@@ -185,7 +201,14 @@ class Client {
     this.channel = null
     this.lostAtMs ??= Date.now()
     for (const pending of [...this.calls.values()]) {
-      if (pending.sent || this.closed) pending.settle(fail('disconnected', 'The connection was lost before the answer came.', 'It is not known whether the request took effect.'))
+      if (pending.sent || this.closed)
+        pending.settle(
+          fail(
+            'disconnected',
+            'The connection was lost before the answer came.',
+            'It is not known whether the request took effect.',
+          ),
+        )
     }
     this.become(state)
   }
@@ -237,10 +260,15 @@ class Client {
   }
 }
 
-/** The console is trusted to answer as the contract says: it parsed the input, and its handlers are typed by the same contract. */
+/**
+ * The console is trusted to answer as the contract says: it parsed the input, and its handlers are typed by the same
+ * contract.
+ */
 export const createConsoleClient = (connector: Connector): ConsoleClient => createClient<ConsoleContract>(connector)
 
-/** What the other end answers is typed by the contract and not parsed: a caller that does not trust it has to do that. */
+/**
+ * What the other end answers is typed by the contract and not parsed: a caller that does not trust it has to do that.
+ */
 export function createClient<C extends Contract>(connector: Connector): ClientOf<C> {
   return new Client(connector, true) as unknown as ClientOf<C>
 }
@@ -251,11 +279,15 @@ export function clientOver(channel: Channel): ConsoleClient {
 }
 
 /**
- * Returns a copy that structured clone and JSON can carry: reactive proxies become plain objects and arrays. Bytes and bigint pass;
- * undefined properties are left out.
+ * Returns a copy that structured clone and JSON can carry: reactive proxies become plain objects and arrays. Bytes and
+ * bigint pass; undefined properties are left out.
  */
 function plain(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
   if (Array.isArray(value)) return value.map(plain)
-  return Object.fromEntries(Object.entries(value).filter(([, each]) => each !== undefined).map(([key, each]) => [key, plain(each)]))
+  return Object.fromEntries(
+    Object.entries(value)
+      .filter(([, each]) => each !== undefined)
+      .map(([key, each]) => [key, plain(each)]),
+  )
 }

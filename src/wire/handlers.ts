@@ -1,7 +1,14 @@
 /** The types that handlers of a contract must have. */
 import type { Failure, Result } from '../core/base'
 import type {
-  CallDefinition, CodeOf, CommonErrorCode, Contract, InputOf, OutputOf, PayloadOf, StreamDefinition,
+  CallDefinition,
+  CodeOf,
+  CommonErrorCode,
+  Contract,
+  InputOf,
+  OutputOf,
+  PayloadOf,
+  StreamDefinition,
 } from '../contract/define'
 
 export interface CallContext {

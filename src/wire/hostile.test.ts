@@ -17,20 +17,68 @@ const cyclic = (): unknown => {
   circle['groups'] = [circle, [circle]]
   return circle
 }
-const polluting = (): unknown => JSON.parse('{"__proto__":{"polluted":true},"constructor":{"prototype":{"polluted":true}},"name":"a","nodes":3}')
-const FIELDS = ['clusterId', 'nodeId', 'name', 'fault', 'settings', 'filter', 'target', 'metrics', 'atMs', 'fromMs', 'toMs', 'limit', '__proto__', 'constructor', 'toString']
+const polluting = (): unknown =>
+  JSON.parse('{"__proto__":{"polluted":true},"constructor":{"prototype":{"polluted":true}},"name":"a","nodes":3}')
+const FIELDS = [
+  'clusterId',
+  'nodeId',
+  'name',
+  'fault',
+  'settings',
+  'filter',
+  'target',
+  'metrics',
+  'atMs',
+  'fromMs',
+  'toMs',
+  'limit',
+  '__proto__',
+  'constructor',
+  'toString',
+]
 const HUGE: readonly unknown[] = [{ name: 'y'.repeat(5 * 1024 * 1024) }, new Array(200_000)]
 /** Copying these takes long: one call gets them. */
 const HUGEST: readonly unknown[] = ['x'.repeat(50 * 1024 * 1024), new Array(5_000_000)]
 const SPECIAL: readonly (() => unknown)[] = [
-  cyclic, polluting,
-  () => new Map([[cyclic(), 1]]), () => new Set([Number.NaN]), () => new Date(Number.NaN), () => new Uint8Array(64), () => /a+/,
-  () => -0, () => Number.NaN, () => Infinity, () => 2n ** 80n, () => null, () => undefined, () => [], () => '__proto__', () => new Error('remote'),
+  cyclic,
+  polluting,
+  () => new Map([[cyclic(), 1]]),
+  () => new Set([Number.NaN]),
+  () => new Date(Number.NaN),
+  () => new Uint8Array(64),
+  () => /a+/,
+  () => -0,
+  () => Number.NaN,
+  () => Infinity,
+  () => 2n ** 80n,
+  () => null,
+  () => undefined,
+  () => [],
+  () => '__proto__',
+  () => new Error('remote'),
 ]
 const payload = fc.oneof(
   { weight: 1, arbitrary: fc.constantFrom(...SPECIAL).map((make) => make()) },
-  { weight: 4, arbitrary: fc.anything({ withBigInt: true, withDate: true, withMap: true, withSet: true, withTypedArray: true, withNullPrototype: true, maxDepth: 3 }) },
-  { weight: 5, arbitrary: fc.dictionary(fc.constantFrom(...FIELDS), fc.oneof(fc.string({ unit: 'binary' }), fc.double(), fc.integer(), fc.anything({ maxDepth: 2 })), { maxKeys: 6 }) },
+  {
+    weight: 4,
+    arbitrary: fc.anything({
+      withBigInt: true,
+      withDate: true,
+      withMap: true,
+      withSet: true,
+      withTypedArray: true,
+      withNullPrototype: true,
+      maxDepth: 3,
+    }),
+  },
+  {
+    weight: 5,
+    arbitrary: fc.dictionary(
+      fc.constantFrom(...FIELDS),
+      fc.oneof(fc.string({ unit: 'binary' }), fc.double(), fc.integer(), fc.anything({ maxDepth: 2 })),
+      { maxKeys: 6 },
+    ),
+  },
 )
 
 const unhandled = vi.fn()
@@ -40,15 +88,21 @@ afterAll(() => void process.off('unhandledRejection', unhandled))
 it('survives hostile payloads on every call and stream, and lets only parsed input through', async () => {
   const names = Object.keys(consoleContract) as (keyof typeof consoleContract)[]
   const accept = (name: (typeof names)[number]) => (input: unknown) => {
-    if (!v.is(consoleContract[name].input, input)) throw new Error('a handler was given input that does not fit its schema')
+    if (!v.is(consoleContract[name].input, input))
+      throw new Error('a handler was given input that does not fit its schema')
     return ok(consoleContract[name].kind === 'call' ? null : () => {})
   }
-  const handlers = Object.fromEntries(names.map((name) => [name, accept(name)])) as unknown as Handlers<typeof consoleContract>
+  const handlers = Object.fromEntries(names.map((name) => [name, accept(name)])) as unknown as Handlers<
+    typeof consoleContract
+  >
   const [client, server] = channelPair()
   const answers = new Map<string, number>()
   let heard = 0
   const logged: string[] = []
-  serveChannel(server, consoleContract, handlers, { log: { error: (text) => logged.push(text), warn: (text) => logged.push(text) }, limits: { streamsOpenMax: Infinity, callsInFlightMax: Infinity } })
+  serveChannel(server, consoleContract, handlers, {
+    log: { error: (text) => logged.push(text), warn: (text) => logged.push(text) },
+    limits: { streamsOpenMax: Infinity, callsInFlightMax: Infinity },
+  })
   client.onMessage((message) => {
     const said = message as ServerMessage
     const code = said.t === 'error' || said.t === 'end' ? (said.error?.code ?? 'none') : said.t
@@ -111,7 +165,12 @@ it('measures without walking far past the limit', () => {
   expect(fitsWithin(cyclic(), limits)).toBe(true)
   expect(fitsWithin('x'.repeat(limits.bytesMax + 1), limits)).toBe(false)
   expect(fitsWithin(new Array(4_000_000_000), limits)).toBe(false)
-  expect(fitsWithin(Array.from({ length: 200_000 }, (_, i) => i), limits)).toBe(false)
+  expect(
+    fitsWithin(
+      Array.from({ length: 200_000 }, (_, i) => i),
+      limits,
+    ),
+  ).toBe(false)
   let deep: unknown = 1
   for (let i = 0; i < 50_000; i++) deep = [deep]
   expect(fitsWithin(deep, limits)).toBe(true)

@@ -1,6 +1,7 @@
 /**
- * The messages between a console and whoever uses it: a window, a browser, the command line. They are the same over every transport.
- * A transport of text carries core/base JSON, which keeps 64-bit integers; a port carries structured clones.
+ * The messages between a console and whoever uses it: a window, a browser, the command line. They are the same over
+ * every transport. A transport of text carries core/base JSON, which keeps 64-bit integers; a port carries structured
+ * clones.
  */
 import * as v from 'valibot'
 

@@ -51,7 +51,10 @@ const heard = async (count: number): Promise<readonly ServerMessage[]> => {
 const serve = (limits = {}): void => {
   ;[client, server] = channelPair()
   client.onMessage((message) => received.push(message as ServerMessage))
-  serveChannel(server, contract, handlers, { log: { error: (text) => logged.push(text), warn: (text) => logged.push(text) }, limits })
+  serveChannel(server, contract, handlers, {
+    log: { error: (text) => logged.push(text), warn: (text) => logged.push(text) },
+    limits,
+  })
 }
 
 beforeEach(() => {
@@ -78,7 +81,11 @@ describe('calls', () => {
     say({ t: 'call', id: 2, name: 'note.add', input: { text: 'x'.repeat(5_000_000) } })
     say({ t: 'call', id: 3, name: '__proto__', input: {} })
     const answers = await heard(3)
-    expect(answers.map((each) => (each.t === 'error' ? each.error.code : each.t))).toEqual(['invalid-input', 'too-large', 'not-found'])
+    expect(answers.map((each) => (each.t === 'error' ? each.error.code : each.t))).toEqual([
+      'invalid-input',
+      'too-large',
+      'not-found',
+    ])
     expect(JSON.stringify(answers)).not.toContain('4242')
   })
 

@@ -36,8 +36,18 @@ interface OpenStream {
 let logSequence = 0
 
 /** Answers every call and stream of `contract` on `channel`. Returns at once; ends with the channel. */
-export function serveChannel<C extends Contract>(channel: Channel, contract: C, handlers: Handlers<C>, options: ServeOptions): void {
-  const connection = new Connection(channel, new Map(Object.entries(contract)), new Map(Object.entries(handlers)), options)
+export function serveChannel<C extends Contract>(
+  channel: Channel,
+  contract: C,
+  handlers: Handlers<C>,
+  options: ServeOptions,
+): void {
+  const connection = new Connection(
+    channel,
+    new Map(Object.entries(contract)),
+    new Map(Object.entries(handlers)),
+    options,
+  )
   channel.onClose(() => connection.end())
   channel.onMessage((message) => connection.receive(message))
 }
@@ -99,7 +109,12 @@ class Connection {
     this.channel.post(message)
   }
 
-  private parse(kind: 'call' | 'stream', called: string, input: unknown, fits: boolean): Result<{ definition: CallDefinition | StreamDefinition; input: unknown }> {
+  private parse(
+    kind: 'call' | 'stream',
+    called: string,
+    input: unknown,
+    fits: boolean,
+  ): Result<{ definition: CallDefinition | StreamDefinition; input: unknown }> {
     const definition = this.definitions.get(called)
     if (definition?.kind !== kind) return failure('not-found', `There is no ${kind} of this name.`)
     if (!fits) return failure('too-large', `The input of ${called} is too large.`)
@@ -114,12 +129,18 @@ class Connection {
     const parsed = this.parse('call', called, input, fits)
     if (!parsed.ok) return this.send({ t: 'error', id: callId, error: parsed.error })
     if (this.calls.size >= this.limits.callsInFlightMax) {
-      return this.send({ t: 'error', id: callId, error: failure('too-large', 'Too many calls are under way on this connection.').error })
+      return this.send({
+        t: 'error',
+        id: callId,
+        error: failure('too-large', 'Too many calls are under way on this connection.').error,
+      })
     }
     const controller = new AbortController()
     this.calls.set(callId, controller)
     const timeoutMs = (parsed.value.definition as CallDefinition).timeoutMs ?? this.limits.callTimeoutMs
-    const answer = await this.settle(called, input, { controller, timeoutMs }, () => (this.handlers.get(called) as LooseCall)(parsed.value.input, { signal: controller.signal }))
+    const answer = await this.settle(called, input, { controller, timeoutMs }, () =>
+      (this.handlers.get(called) as LooseCall)(parsed.value.input, { signal: controller.signal }),
+    )
     if (this.calls.get(callId) !== controller) return // the connection ended
     this.calls.delete(callId)
     if (answer.ok) this.send({ t: 'ok', id: callId, value: answer.value ?? null })
@@ -127,17 +148,31 @@ class Connection {
   }
 
   /** The handler's Result; or `cancelled` as soon as the call is aborted, whether the handler notices or not. */
-  private async settle(called: string, input: unknown, { controller, timeoutMs }: { readonly controller: AbortController; readonly timeoutMs: number }, run: () => Result<unknown> | Promise<Result<unknown>>): Promise<Result<unknown>> {
+  private async settle(
+    called: string,
+    input: unknown,
+    { controller, timeoutMs }: { readonly controller: AbortController; readonly timeoutMs: number },
+    run: () => Result<unknown> | Promise<Result<unknown>>,
+  ): Promise<Result<unknown>> {
     let tooLong = false
     const timer = setTimeout(() => {
       tooLong = true
       controller.abort()
     }, timeoutMs)
     const aborted = new Promise<Result<unknown>>((resolve) => {
-      controller.signal.addEventListener('abort', () => {
-        const seconds = Math.round(timeoutMs / 1000)
-        resolve(failure('cancelled', tooLong ? `${called} did not finish within ${seconds} s.` : `${called} was cancelled.`))
-      }, { once: true })
+      controller.signal.addEventListener(
+        'abort',
+        () => {
+          const seconds = Math.round(timeoutMs / 1000)
+          resolve(
+            failure(
+              'cancelled',
+              tooLong ? `${called} did not finish within ${seconds} s.` : `${called} was cancelled.`,
+            ),
+          )
+        },
+        { once: true },
+      )
     })
     const running = async (): Promise<Result<unknown>> => run()
     try {
@@ -159,13 +194,18 @@ class Connection {
     const parsed = this.parse('stream', called, input, fits)
     if (!parsed.ok) return this.send({ t: 'end', id: streamId, error: parsed.error })
     if (this.streams.size >= this.limits.streamsOpenMax) {
-      return this.send({ t: 'end', id: streamId, error: failure('too-large', 'Too many streams are open on this connection.').error })
+      return this.send({
+        t: 'end',
+        id: streamId,
+        error: failure('too-large', 'Too many streams are open on this connection.').error,
+      })
     }
     const definition = parsed.value.definition as StreamDefinition
     const queue = createStreamQueue({
       inFlightMax: this.limits.streamItemsInFlightMax,
       ...definition.queue,
-      send: (payload, dropped) => this.send(dropped > 0 ? { t: 'item', id: streamId, payload, dropped } : { t: 'item', id: streamId, payload }),
+      send: (payload, dropped) =>
+        this.send(dropped > 0 ? { t: 'item', id: streamId, payload, dropped } : { t: 'item', id: streamId, payload }),
     })
     const stream: OpenStream = { queue, ended: false, release: null }
     this.streams.set(streamId, stream)
@@ -173,7 +213,8 @@ class Connection {
       push: (payload, key = '') => queue.push(payload, key),
       end: (error) => this.endStream(streamId, stream, error),
     }
-    const run = async (): Promise<Result<() => void>> => (this.handlers.get(called) as LooseStream)(parsed.value.input, sink)
+    const run = async (): Promise<Result<() => void>> =>
+      (this.handlers.get(called) as LooseStream)(parsed.value.input, sink)
     const opened = await run().catch((error: unknown) => this.internal(called, error, input))
     if (!opened.ok) return this.endStream(streamId, stream, opened.error)
     if (stream.ended) this.release(called, opened.value)
@@ -263,7 +304,11 @@ function createStreamQueue(options: StreamQueueOptions): StreamQueue {
   }
 }
 
-function failure(code: CommonErrorCode, message: string, hint?: string): { readonly ok: false; readonly error: Failure<CommonErrorCode> } {
+function failure(
+  code: CommonErrorCode,
+  message: string,
+  hint?: string,
+): { readonly ok: false; readonly error: Failure<CommonErrorCode> } {
   return fail(code, message, hint)
 }
 
@@ -284,5 +329,7 @@ function redact(text: string, sent: unknown): string {
     }
   }
   // The longest first: a short one may be a part of it, and the rest would stay.
-  return [...found].sort((a, b) => b.length - a.length).reduce((clean, each) => clean.replaceAll(each, '[redacted]'), text)
+  return [...found]
+    .sort((a, b) => b.length - a.length)
+    .reduce((clean, each) => clean.replaceAll(each, '[redacted]'), text)
 }

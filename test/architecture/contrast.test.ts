@@ -24,18 +24,36 @@ const contrast = (one: string, other: string): number => {
 
 const SURFACES = ['--surface-0', '--surface-1', '--surface-2', '--surface-3', '--surface-hover', '--surface-selected']
 const TEXTS = [
-  '--text-1', '--text-2', '--text-3', '--accent', '--state-ok', '--state-risk', '--state-lost', '--state-unknown', '--danger', '--past',
+  '--text-1',
+  '--text-2',
+  '--text-3',
+  '--accent',
+  '--state-ok',
+  '--state-risk',
+  '--state-lost',
+  '--state-unknown',
+  '--danger',
+  '--past',
   ...Array.from({ length: 8 }, (_, at) => `--epoch-${at + 1}`),
 ]
 const PAIRS: readonly (readonly [string, string])[] = [
   ...SURFACES.flatMap((surface) => TEXTS.map((text) => [text, surface] as const)),
   ...['ok', 'risk', 'lost', 'unknown'].map((state) => [`--state-${state}`, `--state-${state}-soft`] as const),
-  ['--on-accent', '--accent'], ['--on-accent', '--accent-strong'], ['--on-danger', '--danger'], ['--past', '--past-soft'],
-  ['--text-1', '--state-risk-soft'], ['--text-1', '--state-lost-soft'], ['--text-1', '--past-soft'], ['--text-1', '--surface-pressed'],
+  ['--on-accent', '--accent'],
+  ['--on-accent', '--accent-strong'],
+  ['--on-danger', '--danger'],
+  ['--past', '--past-soft'],
+  ['--text-1', '--state-risk-soft'],
+  ['--text-1', '--state-lost-soft'],
+  ['--text-1', '--past-soft'],
+  ['--text-1', '--surface-pressed'],
   ['--text-2', '--surface-pressed'],
 ]
 
-describe.each([['light', light], ['dark', dark]] as const)('the %s theme', (_name, tokens) => {
+describe.each([
+  ['light', light],
+  ['dark', dark],
+] as const)('the %s theme', (_name, tokens) => {
   it.each(PAIRS)('%s on %s reads at WCAG AA', (text, surface) => {
     expect(contrast(String(tokens.get(text)), String(tokens.get(surface)))).toBeGreaterThanOrEqual(4.5)
   })

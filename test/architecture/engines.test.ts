@@ -4,7 +4,10 @@ import { read, under } from './project'
 
 const FOLDER = 'src/main/console/engines'
 const NAMES = new RegExp(`(?<![a-z])(${ENGINES.map(({ id }) => id).join('|')})`, 'i')
-/** Words of published formats: the kind of an epoch, a field of old files, and the library whose specification the simulator follows. */
+/**
+ * Words of published formats: the kind of an epoch, a field of old files, and the library whose specification the
+ * simulator follows.
+ */
 const FORMATS = /redis-epoch|etcdClusterId|etcd-io\/raft/g
 /** Comments may cite an engine as a source. */
 const COMMENTS = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*|<!--[^]*?-->/gm
@@ -12,12 +15,20 @@ const COMMENTS = /\/\*[^]*?\*\/|(?<=^|\s)\/\/.*|<!--[^]*?-->/gm
 const MAY_NAME = /engines\/table\.ts$|\.(test|fixture)\.ts$|\/bridge\/fake\//
 
 const nameIn = (text: string): string | undefined => NAMES.exec(text.replace(COMMENTS, '').replace(FORMATS, ''))?.[0]
-const placeholders = (text: string): string[] => [...new Set(Array.from(text.matchAll(/\{(\w+)\}/g), ([, name = '']) => name))].sort()
+const placeholders = (text: string): string[] =>
+  [...new Set(Array.from(text.matchAll(/\{(\w+)\}/g), ([, name = '']) => name))].sort()
 
 it('no file outside the folders of the engines names one', () => {
-  const others = under('src', /\.(ts|vue)$/).filter(({ name }) => !MAY_NAME.test(name) && !ENGINES.some(({ id }) => name.startsWith(`${FOLDER}/${id}/`)))
-  expect(others.flatMap(({ name }) => (nameIn(read(name)) === undefined ? [] : [`${name}: ${nameIn(read(name))}`]))).toEqual([])
-  expect([nameIn("const hint = 'Write etcd://host'"), nameIn('/** As etcd does. */ const resetCd = 1')]).toEqual(['etcd', undefined])
+  const others = under('src', /\.(ts|vue)$/).filter(
+    ({ name }) => !MAY_NAME.test(name) && !ENGINES.some(({ id }) => name.startsWith(`${FOLDER}/${id}/`)),
+  )
+  expect(
+    others.flatMap(({ name }) => (nameIn(read(name)) === undefined ? [] : [`${name}: ${nameIn(read(name))}`])),
+  ).toEqual([])
+  expect([nameIn("const hint = 'Write etcd://host'"), nameIn('/** As etcd does. */ const resetCd = 1')]).toEqual([
+    'etcd',
+    undefined,
+  ])
 })
 
 describe.each(ENGINES)('$name', ({ id, rules, takesDbAuth }) => {
@@ -30,10 +41,19 @@ describe.each(ENGINES)('$name', ({ id, rules, takesDbAuth }) => {
       const lenders = takesDbAuth ? ENGINES.filter((each) => each.rules.some((rule) => rule.words === words)) : []
       expect(code).toMatch(new RegExp(`^(${[id, ...lenders.map((each) => each.id)].join('|')})\\.[a-z-]+$`))
       expect(source, code).not.toBe('')
-      const given = ['name', 'subject', 'detail', 'reporters', 'reporting', 'answering', ...(limit?.unit === 'ms' ? ['valueMs', 'limitMs'] : limit === null ? ['value'] : ['value', 'limit'])]
+      const given = [
+        'name',
+        'subject',
+        'detail',
+        'reporters',
+        'reporting',
+        'answering',
+        ...(limit?.unit === 'ms' ? ['valueMs', 'limitMs'] : limit === null ? ['value'] : ['value', 'limit']),
+      ]
       expect(given, code).toEqual(expect.arrayContaining(placeholders(words.en.says)))
       expect(placeholders(words['zh-CN'].says), code).toEqual(placeholders(words.en.says))
-      for (const { title, cause, advice } of Object.values(words)) expect(placeholders(title + cause + advice), code).toEqual([])
+      for (const { title, cause, advice } of Object.values(words))
+        expect(placeholders(title + cause + advice), code).toEqual([])
     }
   })
 })

@@ -15,21 +15,42 @@ const LEFTOVERS: readonly RegExp[] = [
   /lorem ipsum/i,
 ]
 /** A project runs anywhere: no paths of one machine, no hosts of one registry. */
-const OF_ONE_PLACE: readonly RegExp[] = [/(^|[\s'"`(=])\/(work|root)\/\w/, /\b[a-z0-9-]+\.npmjs\.(org|com)\b/, /\bregistry\.[a-z0-9-]+\.[a-z]{2,}\b/]
+const OF_ONE_PLACE: readonly RegExp[] = [
+  /(^|[\s'"`(=])\/(work|root)\/\w/,
+  /\b[a-z0-9-]+\.npmjs\.(org|com)\b/,
+  /\bregistry\.[a-z0-9-]+\.[a-z]{2,}\b/,
+]
 
 const matches = (patterns: readonly RegExp[], text: string): boolean => patterns.some((pattern) => pattern.test(text))
-const code = files.filter(({ name }) => /^(src|test|bench|scripts|tools)\/.*\.(ts|vue|js|mjs|css)$/.test(name) || /^[^/]+\.(ts|js)$/.test(name))
+const code = files.filter(
+  ({ name }) => /^(src|test|bench|scripts|tools)\/.*\.(ts|vue|js|mjs|css)$/.test(name) || /^[^/]+\.(ts|js)$/.test(name),
+)
 
 describe('files', () => {
   it('have names that say what is inside', () => {
-    expect(files.filter(({ name }) => /^(src|test|bench|scripts|tools)\//.test(name) && BANNED_NAMES.test(name)).map(({ name }) => name)).toEqual([])
-    for (const bad of ['src/core/utils.ts', 'src/helpers/x.ts', 'src/a/common/b.ts', 'src/window-manager.ts', 'src/x.old.ts']) expect(bad).toMatch(BANNED_NAMES)
-    for (const good of ['src/renderer/src/features/commons.ts', 'src/core/commonality.ts']) expect(good).not.toMatch(BANNED_NAMES)
+    expect(
+      files
+        .filter(({ name }) => /^(src|test|bench|scripts|tools)\//.test(name) && BANNED_NAMES.test(name))
+        .map(({ name }) => name),
+    ).toEqual([])
+    for (const bad of [
+      'src/core/utils.ts',
+      'src/helpers/x.ts',
+      'src/a/common/b.ts',
+      'src/window-manager.ts',
+      'src/x.old.ts',
+    ])
+      expect(bad).toMatch(BANNED_NAMES)
+    for (const good of ['src/renderer/src/features/commons.ts', 'src/core/commonality.ts'])
+      expect(good).not.toMatch(BANNED_NAMES)
   })
 
   it('have nothing left over from being written', () => {
-    expect(code.filter(({ name }) => name !== SELF && matches(LEFTOVERS, read(name))).map(({ name }) => name)).toEqual([])
-    for (const bad of ['// TO' + 'DO: later', '/* eslint-' + 'disable */', 'it' + '.only(']) expect(matches(LEFTOVERS, bad)).toBe(true)
+    expect(code.filter(({ name }) => name !== SELF && matches(LEFTOVERS, read(name))).map(({ name }) => name)).toEqual(
+      [],
+    )
+    for (const bad of ['// TO' + 'DO: later', '/* eslint-' + 'disable */', 'it' + '.only('])
+      expect(matches(LEFTOVERS, bad)).toBe(true)
     expect(matches(LEFTOVERS, 'const manyTodos = [todo]')).toBe(false)
   })
 
@@ -41,7 +62,10 @@ describe('files', () => {
   })
 
   it('are small, but for pictures and the lockfile', () => {
-    const large = files.filter(({ name, bytes }) => bytes > BLOB_BYTES_MAX && name !== 'package-lock.json' && !name.startsWith('docs/screenshots/'))
+    const large = files.filter(
+      ({ name, bytes }) =>
+        bytes > BLOB_BYTES_MAX && name !== 'package-lock.json' && !name.startsWith('docs/screenshots/'),
+    )
     expect(large.map(({ name }) => name)).toEqual([])
   })
 })
@@ -50,7 +74,9 @@ describe('folders of src', () => {
   const sources = under('src', /\.(ts|vue)$/)
   /** Every part of the architecture; the folders inside of a part need none. */
   const depthMax = (folder: string): number => (folder.startsWith('src/renderer/src/features/') ? 5 : 4)
-  const folders = [...new Set(sources.map(({ name }) => path.posix.dirname(name)))].filter((folder) => folder.split('/').length <= depthMax(folder))
+  const folders = [...new Set(sources.map(({ name }) => path.posix.dirname(name)))].filter(
+    (folder) => folder.split('/').length <= depthMax(folder),
+  )
   const readmes = new Set(under('src', /\/README\.md$/).map(({ name }) => path.posix.dirname(name)))
 
   it('each say what they are for', () => {
@@ -59,4 +85,5 @@ describe('folders of src', () => {
   })
 })
 
-it('the rules look at this repository', () => expect(files.some(({ name }) => path.join(root, name) === import.meta.filename)).toBe(true))
+it('the rules look at this repository', () =>
+  expect(files.some(({ name }) => path.join(root, name) === import.meta.filename)).toBe(true))

@@ -8,12 +8,19 @@ const sources = under('src', /\.(ts|vue)$/)
 describe('layers', () => {
   it('every source file is in one', () => {
     expect(sources.length).toBeGreaterThan(20)
-    expect(sources.map(({ name }) => name).filter((name) => layerOf(name) === undefined && !name.endsWith('.d.ts'))).toEqual([])
+    expect(
+      sources.map(({ name }) => name).filter((name) => layerOf(name) === undefined && !name.endsWith('.d.ts')),
+    ).toEqual([])
   })
 
   it('every import keeps to the table', () => {
-    const problems = sources.filter(({ name }) => layerOf(name) !== undefined).flatMap(({ name }) =>
-      importsOf(read(name)).flatMap((specifier) => (importProblem(name, specifier) === undefined ? [] : [`${name} imports ${specifier}`])))
+    const problems = sources
+      .filter(({ name }) => layerOf(name) !== undefined)
+      .flatMap(({ name }) =>
+        importsOf(read(name)).flatMap((specifier) =>
+          importProblem(name, specifier) === undefined ? [] : [`${name} imports ${specifier}`],
+        ),
+      )
     expect(problems).toEqual([])
   })
 
@@ -51,7 +58,8 @@ describe('layers', () => {
 })
 
 /** Where a program, a benchmark or a test that is not beside its subject begins. */
-const STARTS = /^(src\/main\/index\.ts|src\/main\/console\/utility\.ts|src\/main\/(serve|cli)\/main\.ts|src\/runtime\/agent\/main\.ts|src\/main\/console\/hosts\/remote\/(main|entrance)\.ts|src\/main\/cli\/sim\/worker\.ts|src\/preload\/index\.ts|src\/renderer\/src\/(app\/main|bridge\/fake\/worker|env\.d)\.ts|bench\/.*|test\/.*|.*\.test\.ts)$/
+const STARTS =
+  /^(src\/main\/index\.ts|src\/main\/console\/utility\.ts|src\/main\/(serve|cli)\/main\.ts|src\/runtime\/agent\/main\.ts|src\/main\/console\/hosts\/remote\/(main|entrance)\.ts|src\/main\/cli\/sim\/worker\.ts|src\/preload\/index\.ts|src\/renderer\/src\/(app\/main|bridge\/fake\/worker|env\.d)\.ts|bench\/.*|test\/.*|.*\.test\.ts)$/
 
 function resolve(from: string, specifier: string): string[] {
   const base = path.posix.join(path.posix.dirname(from), specifier.replace(/\?.*$/, ''))
@@ -61,7 +69,10 @@ function resolve(from: string, specifier: string): string[] {
 /** Modules that the bundler is asked for by a pattern: `import.meta.glob('../features/*\/Page.vue')`. */
 function globbed(from: string, text: string, all: ReadonlyMap<string, string>): string[] {
   return [...text.matchAll(/import\.meta\.glob[^(]*\(\s*['"]([^'"]+)['"]/g)].flatMap(([, pattern = '']) => {
-    const whole = path.posix.join(path.posix.dirname(from), pattern).split('*').map((part) => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'))
+    const whole = path.posix
+      .join(path.posix.dirname(from), pattern)
+      .split('*')
+      .map((part) => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'))
     return [...all.keys()].filter((name) => new RegExp(`^${whole.join('[^/]+')}$`).test(name))
   })
 }
@@ -71,7 +82,9 @@ function reachable(all: ReadonlyMap<string, string>, starts: readonly string[]):
   for (const name of reached) {
     const text = all.get(name)
     if (text === undefined) continue
-    const targets = importsOf(text).filter((specifier) => specifier.startsWith('.')).flatMap((specifier) => resolve(name, specifier))
+    const targets = importsOf(text)
+      .filter((specifier) => specifier.startsWith('.'))
+      .flatMap((specifier) => resolve(name, specifier))
     for (const target of [...targets, ...globbed(name, text, all)]) if (all.has(target)) reached.add(target)
   }
   return reached
@@ -79,14 +92,30 @@ function reachable(all: ReadonlyMap<string, string>, starts: readonly string[]):
 
 describe('use', () => {
   it('no source file is left that nothing imports', () => {
-    const texts = new Map(files.filter(({ name }) => /^(src|bench|test)\/.*\.(ts|vue|css|js)$/.test(name)).map(({ name }) => [name, read(name)]))
+    const texts = new Map(
+      files
+        .filter(({ name }) => /^(src|bench|test)\/.*\.(ts|vue|css|js)$/.test(name))
+        .map(({ name }) => [name, read(name)]),
+    )
     const starts = [...texts.keys()].filter((name) => STARTS.test(name) && !/^src\/.*\.test\.ts$/.test(name))
     const reached = reachable(texts, starts)
-    expect([...texts.keys()].filter((name) => name.startsWith('src/') && !reached.has(name) && !/\.(test|fixture)\.ts$/.test(name))).toEqual([])
+    expect(
+      [...texts.keys()].filter(
+        (name) => name.startsWith('src/') && !reached.has(name) && !/\.(test|fixture)\.ts$/.test(name),
+      ),
+    ).toEqual([])
   })
 
   it('would notice one', () => {
-    const texts = new Map([['src/main/index.ts', "import { a } from './a'\nexport * from './b'\nconst c = await import('./c')"], ['src/main/a.ts', ''], ['src/main/b.ts', ''], ['src/main/c.ts', ''], ['src/main/lost.ts', "import './a'"]])
-    expect([...texts.keys()].filter((name) => !reachable(texts, ['src/main/index.ts']).has(name))).toEqual(['src/main/lost.ts'])
+    const texts = new Map([
+      ['src/main/index.ts', "import { a } from './a'\nexport * from './b'\nconst c = await import('./c')"],
+      ['src/main/a.ts', ''],
+      ['src/main/b.ts', ''],
+      ['src/main/c.ts', ''],
+      ['src/main/lost.ts', "import './a'"],
+    ])
+    expect([...texts.keys()].filter((name) => !reachable(texts, ['src/main/index.ts']).has(name))).toEqual([
+      'src/main/lost.ts',
+    ])
   })
 })

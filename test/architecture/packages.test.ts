@@ -7,7 +7,9 @@ interface Manifest {
   readonly optionalDependencies: Readonly<Record<string, string>>
 }
 interface Lockfile {
-  readonly packages: Readonly<Record<string, { readonly resolved?: string; readonly integrity?: string; readonly link?: boolean }>>
+  readonly packages: Readonly<
+    Record<string, { readonly resolved?: string; readonly integrity?: string; readonly link?: boolean }>
+  >
 }
 
 const manifest = JSON.parse(read('package.json')) as Manifest
@@ -27,8 +29,17 @@ describe('packages', () => {
   })
 
   it('are all used by what ships', () => {
-    const used = new Set(files.filter(({ name }) => /^src\/.*\.(ts|vue|css)$/.test(name)).flatMap(({ name }) => importsOf(read(name)))
-      .map((specifier) => specifier.split('/').slice(0, specifier.startsWith('@') ? 2 : 1).join('/')))
+    const used = new Set(
+      files
+        .filter(({ name }) => /^src\/.*\.(ts|vue|css)$/.test(name))
+        .flatMap(({ name }) => importsOf(read(name)))
+        .map((specifier) =>
+          specifier
+            .split('/')
+            .slice(0, specifier.startsWith('@') ? 2 : 1)
+            .join('/'),
+        ),
+    )
     expect(Object.keys(manifest.dependencies).filter((name) => !used.has(name))).toEqual([])
   })
 })

@@ -1,4 +1,6 @@
-/** Planted bugs: each is named once in the lists and finds its place in the code, and nothing of them is in what ships. */
+/**
+ * Planted bugs: each is named once in the lists and finds its place in the code, and nothing of them is in what ships.
+ */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -48,7 +50,9 @@ describe.skipIf(built.length === 0)('what is built', () => {
     const files = built.flatMap((part) => [...scripts(path.join(out, part))])
     expect(files.length).toBeGreaterThan(3)
     const texts = files.map((file) => ({ file, text: readFileSync(file, 'utf8') }))
-    const found = texts.flatMap(({ file, text }) => PLANTED_BUGS.filter(({ id }) => text.includes(id)).map(({ id }) => `${path.relative(root, file)}: ${id}`))
+    const found = texts.flatMap(({ file, text }) =>
+      PLANTED_BUGS.filter(({ id }) => text.includes(id)).map(({ id }) => `${path.relative(root, file)}: ${id}`),
+    )
     expect(found).toEqual([])
   })
 })

@@ -1,9 +1,21 @@
-/** The files of the project as the rules see them: what is versioned or soon will be, without what is built or installed. */
+/**
+ * The files of the project as the rules see them: what is versioned or soon will be, without what is built or
+ * installed.
+ */
 import { readFileSync, readdirSync, statSync } from 'node:fs'
 import path from 'node:path'
 
 export const root = path.resolve(import.meta.dirname, '..', '..')
-const IGNORED = new Set(['node_modules', 'out', 'dist', '.git', 'test-results', 'playwright-report', '.vitest', 'coverage'])
+const IGNORED = new Set([
+  'node_modules',
+  'out',
+  'dist',
+  '.git',
+  'test-results',
+  'playwright-report',
+  '.vitest',
+  'coverage',
+])
 const TEXT = /\.(ts|vue|js|mjs|cjs|json|md|css|html|svg|proto|yml|yaml|sh|txt)$/
 
 export interface ProjectFile {
@@ -30,6 +42,8 @@ export const under = (directory: string, pattern: RegExp = /./): readonly Projec
 
 /** Every specifier a module imports, exports from or loads, types included. */
 export function importsOf(text: string): string[] {
-  const found = text.matchAll(/(?:^|[\s;}])(?:import|export)\s+(?:[^'"`;()]*?\sfrom\s+)?['"]([^'"\n]+)['"]|\bimport\(\s*['"]([^'"\n]+)['"]\s*\)|(?:@import\s+|<style [^>]*src=)['"]([^'"\n]+)['"]/g)
+  const found = text.matchAll(
+    /(?:^|[\s;}])(?:import|export)\s+(?:[^'"`;()]*?\sfrom\s+)?['"]([^'"\n]+)['"]|\bimport\(\s*['"]([^'"\n]+)['"]\s*\)|(?:@import\s+|<style [^>]*src=)['"]([^'"\n]+)['"]/g,
+  )
   return [...found].map((match) => match[1] ?? match[2] ?? match[3] ?? '')
 }

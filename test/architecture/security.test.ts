@@ -5,7 +5,8 @@ import { desktopContract } from '../../src/contract/desktop'
 import { read, under } from './project'
 
 const sources = under('src', /\.(ts|vue|html)$/).filter(({ name }) => !name.endsWith('.test.ts'))
-const naming = (pattern: RegExp): string[] => sources.filter(({ name }) => pattern.test(read(name))).map(({ name }) => name)
+const naming = (pattern: RegExp): string[] =>
+  sources.filter(({ name }) => pattern.test(read(name))).map(({ name }) => name)
 
 describe('the doors of the main process', () => {
   it('are opened in one file', () => {
@@ -15,7 +16,14 @@ describe('the doors of the main process', () => {
   })
 
   it('are these and no others', () => {
-    expect(Object.values(DESKTOP_CHANNELS).sort()).toEqual(['desktop.connect', 'desktop.openLink', 'desktop.openTextFile', 'desktop.port', 'desktop.saveFile', 'desktop.showCluster'])
+    expect(Object.values(DESKTOP_CHANNELS).sort()).toEqual([
+      'desktop.connect',
+      'desktop.openLink',
+      'desktop.openTextFile',
+      'desktop.port',
+      'desktop.saveFile',
+      'desktop.showCluster',
+    ])
     expect(Object.keys(desktopContract).sort()).toEqual(['desktop.openTextFile', 'desktop.saveFile'])
   })
 
@@ -33,21 +41,35 @@ describe('pages', () => {
   it('come from the own scheme', () => expect(naming(/\.loadFile\(|['"`]file:\/\//)).toEqual([]))
 
   it('keep every wall', () => {
-    expect(naming(/sandbox:\s*false|contextIsolation:\s*false|nodeIntegration\w*:\s*true|webSecurity:\s*false|webviewTag:\s*true|bypassCSP|allowServiceWorkers/)).toEqual([])
+    expect(
+      naming(
+        /sandbox:\s*false|contextIsolation:\s*false|nodeIntegration\w*:\s*true|webSecurity:\s*false|webviewTag:\s*true|bypassCSP|allowServiceWorkers/,
+      ),
+    ).toEqual([])
     expect(naming(/appendSwitch\(['"]no-sandbox/)).toEqual([])
   })
 
-  it('never take text for markup', () => expect(naming(/v-html|\binnerHTML\b|\bouterHTML\b|insertAdjacentHTML|document\.write\b/)).toEqual([]))
+  it('never take text for markup', () =>
+    expect(naming(/v-html|\binnerHTML\b|\bouterHTML\b|insertAdjacentHTML|document\.write\b/)).toEqual([]))
 
-  it('register one scheme, once', () => expect(naming(/registerSchemesAsPrivileged/)).toEqual(['src/main/desktop/scheme.ts']))
+  it('register one scheme, once', () =>
+    expect(naming(/registerSchemesAsPrivileged/)).toEqual(['src/main/desktop/scheme.ts']))
 })
 
 describe('other hosts', () => {
-  it('are connected to by ssh2 in one file, which checks their keys', () => expect(naming(/\bClient\b[^]*from 'ssh2'[^]*new Client\(|ssh2\.Client/)).toEqual(['src/main/ssh/transport/ssh2.ts']))
+  it('are connected to by ssh2 in one file, which checks their keys', () =>
+    expect(naming(/\bClient\b[^]*from 'ssh2'[^]*new Client\(|ssh2\.Client/)).toEqual([
+      'src/main/ssh/transport/ssh2.ts',
+    ]))
 
-  it('get one fixed command', () => expect(read('src/main/ssh/transport/ssh2.ts').match(/client\.(exec|shell)\([^,]*/g)).toEqual(['client.exec(SHELL_COMMAND']))
+  it('get one fixed command', () =>
+    expect(read('src/main/ssh/transport/ssh2.ts').match(/client\.(exec|shell)\([^,]*/g)).toEqual([
+      'client.exec(SHELL_COMMAND',
+    ]))
 
   it('are asked for no privilege, and for nothing that starts by itself', () => {
-    expect(naming(/\b(sudo|doas|setuid|crontab|systemctl|authorized_keys)\b/).filter((name) => /\/hosts?\//.test(name))).toEqual([])
+    expect(
+      naming(/\b(sudo|doas|setuid|crontab|systemctl|authorized_keys)\b/).filter((name) => /\/hosts?\//.test(name)),
+    ).toEqual([])
   })
 })

@@ -1,4 +1,6 @@
-/** docs/THEORY.md is the way from the statements to the source: it must lead somewhere, and agree with the scenarios. */
+/**
+ * docs/THEORY.md is the way from the statements to the source: it must lead somewhere, and agree with the scenarios.
+ */
 import { existsSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -6,7 +8,15 @@ import { SCENARIOS } from '../../src/theory'
 
 const DOCS = path.join(import.meta.dirname, '../../docs')
 const text = readFileSync(path.join(DOCS, 'THEORY.md'), 'utf8')
-const rows = text.split('\n').filter((line) => /^\| \d+ \|/.test(line)).map((line) => line.split('|').slice(1, -1).map((cell) => cell.trim()))
+const rows = text
+  .split('\n')
+  .filter((line) => /^\| \d+ \|/.test(line))
+  .map((line) =>
+    line
+      .split('|')
+      .slice(1, -1)
+      .map((cell) => cell.trim()),
+  )
 
 describe('docs/THEORY.md', () => {
   it('has the 37 statements in order', () => {
@@ -19,7 +29,10 @@ describe('docs/THEORY.md', () => {
   })
 
   it('links each scenario in the row of its number, and says "not yet" in the others', () => {
-    const linked = (number: number): string => SCENARIOS.filter((each) => each.number === number).map(({ id }) => `[${id}](../src/theory/scenarios/${id}.ts)`).join(', ')
+    const linked = (number: number): string =>
+      SCENARIOS.filter((each) => each.number === number)
+        .map(({ id }) => `[${id}](../src/theory/scenarios/${id}.ts)`)
+        .join(', ')
     expect(rows.map((row) => row.at(-1))).toEqual(rows.map(([number]) => linked(Number(number)) || '*not yet*'))
   })
 })

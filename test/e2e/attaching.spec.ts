@@ -8,7 +8,9 @@ import { chooseLanguage, sentence } from './support/story'
 
 let postgres: PostgresCluster
 test.skip(!installed('postgresql', program('postgres')))
-test.beforeAll(async () => { postgres = await PostgresCluster.start() })
+test.beforeAll(async () => {
+  postgres = await PostgresCluster.start()
+})
 test.afterAll(() => postgres.close())
 
 test('a pasted command loses its password, and each failure says what to do', async ({ quorate: { page } }) => {
@@ -51,7 +53,9 @@ test('what runs on a host is offered, and attached through that host', async ({ 
   const host = await startSshHost('unused')
   try {
     await chooseLanguage(page, 'zh-CN')
-    await page.evaluate(() => { location.hash = '#/attach' })
+    await page.evaluate(() => {
+      location.hash = '#/attach'
+    })
     await page.getByLabel('经由主机').fill('deploy@db1')
     await page.getByLabel(/SSH 配置/).fill(host.config)
     await page.getByRole('button', { name: '这里运行着什么？' }).click()
@@ -67,7 +71,9 @@ test('what runs on a host is offered, and attached through that host', async ({ 
     await page.getByRole('button', { name: '接入', exact: true }).click()
     await expect(sentence(page)).toContainText('p1')
 
-    await page.evaluate(() => { location.hash = '#/hosts' })
+    await page.evaluate(() => {
+      location.hash = '#/hosts'
+    })
     await page.getByRole('button', { name: 'deploy@db1' }).click()
     await page.getByRole('button', { name: '这里运行着什么？' }).click()
     await expect(offer).toBeVisible({ timeout: 60_000 })

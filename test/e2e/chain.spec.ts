@@ -20,9 +20,14 @@ test('a chain loses its head, and goes on in a new configuration', async ({ quor
   let head = ''
   await expect.poll(async () => (head = await leaderOf(page)), PATIENT).not.toBe('')
   await command(quorate, 'cluster', 'fault', 'kill', head)
-  await expect(sentence(page)).toHaveText(new RegExp(`^Writes go on\\. .*${head} is down.*Losing one more stops writes: 2 of 3`), PATIENT)
+  await expect(sentence(page)).toHaveText(
+    new RegExp(`^Writes go on\\. .*${head} is down.*Losing one more stops writes: 2 of 3`),
+    PATIENT,
+  )
   await expect(chain.getByRole('list', { name: 'Outside the configuration' })).toContainText(`${head} Down`, PATIENT)
-  await expect(page.getByRole('region', { name: 'Who belongs' }).getByRole('button', { name: 'left out' }).first()).toBeVisible(PATIENT)
+  await expect(
+    page.getByRole('region', { name: 'Who belongs' }).getByRole('button', { name: 'left out' }).first(),
+  ).toBeVisible(PATIENT)
   expect((await accessibilityOf(page)).violations).toEqual([])
 
   await goTo(page, 'Consensus')

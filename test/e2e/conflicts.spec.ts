@@ -9,7 +9,8 @@ test('siblings are shown and merged, and one that comes meanwhile is not replace
   test.setTimeout(240_000)
   const { page } = quorate
   page.setDefaultTimeout(PATIENT.timeout)
-  const data = (member: string, ...argv: string[]) => command(quorate, 'data', ...argv, '--member', member, '--consistency', 'eventual', '--timeout', '60')
+  const data = (member: string, ...argv: string[]) =>
+    command(quorate, 'data', ...argv, '--member', member, '--consistency', 'eventual', '--timeout', '60')
   await command(quorate, 'cluster', 'create', 'carts', '--protocol', 'multi-primary')
   await openCluster(page, 'carts')
   await goTo(page, 'Conflicts')
@@ -18,7 +19,10 @@ test('siblings are shown and merged, and one that comes meanwhile is not replace
   await data('n1', 'put', 'cart:8841', '2 tea, 1 cup')
   await data('n3', 'put', 'cart:8841', '<b>3 tea</b>')
   await command(quorate, 'cluster', 'fault', 'heal')
-  await expect(page.getByRole('region', { name: 'Why no value wins' })).toContainText(/2 tea, 1 cup.*n1.*<b>3 tea<\/b>.*n3/, PATIENT)
+  await expect(page.getByRole('region', { name: 'Why no value wins' })).toContainText(
+    /2 tea, 1 cup.*n1.*<b>3 tea<\/b>.*n3/,
+    PATIENT,
+  )
 
   await page.keyboard.press('e')
   await page.getByRole('textbox', { name: 'Value' }).fill('3 tea, 1 cup')

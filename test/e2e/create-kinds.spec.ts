@@ -2,9 +2,12 @@
 import { expect, test } from './support'
 import { accessibilityOf, goToLab, inBothThemes, sentence } from './support/story'
 
-test('the form says what each choice tolerates, and a chain with witnesses can lose two', async ({ quorate: { page } }) => {
+test('the form says what each choice tolerates, and a chain with witnesses can lose two', async ({
+  quorate: { page },
+}) => {
   test.setTimeout(180_000)
-  const choose = (group: string, name: string) => page.getByRole('radiogroup', { name: group }).getByRole('radio', { name, exact: true }).click()
+  const choose = (group: string, name: string) =>
+    page.getByRole('radiogroup', { name: group }).getByRole('radio', { name, exact: true }).click()
   await choose('Protocol', 'Quorum')
   await choose('Read quorum (R)', '1')
   await expect(page.getByText('R + W is not above 3')).toBeVisible()

@@ -1,4 +1,7 @@
-/** Every page of each real engine, healthy and with one member killed: `npm run e2e -- engine-pictures`. docs/engines shows some of them. */
+/**
+ * Every page of each real engine, healthy and with one member killed: `npm run e2e -- engine-pictures`. docs/engines
+ * shows some of them.
+ */
 import { writeFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Page } from '@playwright/test'
@@ -12,7 +15,10 @@ import { visit } from './support/visit'
 const PAGES = ['topology', 'groups', 'health', 'consensus', 'replication', 'alerts']
 
 async function picturesOf(page: Page, name: string): Promise<void> {
-  const links = await page.getByRole('navigation', { name: 'Pages of this cluster' }).getByRole('link').evaluateAll((all) => all.map((each) => (each as HTMLAnchorElement).hash.slice(1)))
+  const links = await page
+    .getByRole('navigation', { name: 'Pages of this cluster' })
+    .getByRole('link')
+    .evaluateAll((all) => all.map((each) => (each as HTMLAnchorElement).hash.slice(1)))
   for (const link of links.filter((each) => PAGES.includes(path.basename(each)))) {
     await visit(page, link)
     await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)
@@ -33,7 +39,14 @@ for (const { name, isInstalled, start } of KINDS) {
       const { engine = '', endpoints, auth } = cluster.target()
       const file = path.join(temporaryFolder('password'), 'password')
       writeFileSync(file, auth?.password ?? '')
-      await command(quorate, 'cluster', 'attach', `${engine}://${endpoints.join(',')}`, name, ...(auth === null ? [] : ['--user', auth.user, '--password-file', file]))
+      await command(
+        quorate,
+        'cluster',
+        'attach',
+        `${engine}://${endpoints.join(',')}`,
+        name,
+        ...(auth === null ? [] : ['--user', auth.user, '--password-file', file]),
+      )
       await openCluster(page, name)
       await expect(sentence(page)).toHaveText(/^Writes go on\..*can lose [1-9](?! more)/, { timeout: PATIENCE_MS })
       await picturesOf(page, `${name}-healthy`)

@@ -6,13 +6,16 @@ import { AT_RISK, goTo, leaderOf, QUORATE, sentence, termOf } from './support/st
 const INSTALLED = etcdInstalled()
 
 test('etcd is attached, loses its leader, and says so itself', async ({ quorate }) => {
-  test.skip(!INSTALLED, 'There is no etcd on this machine. Install it with: apt-get install etcd-server etcd-client openssl')
+  test.skip(
+    !INSTALLED,
+    'There is no etcd on this machine. Install it with: apt-get install etcd-server etcd-client openssl',
+  )
   const { page, transport } = quorate
   const etcd = await EtcdTestCluster.start()
   try {
     await page.getByRole('main').getByRole('button', { name: 'Attach a cluster' }).click()
-  // The page before has a field for a name too.
-  await expect(page.getByRole('heading', { name: 'Attach a cluster', level: 1 })).toBeVisible()
+    // The page before has a field for a name too.
+    await expect(page.getByRole('heading', { name: 'Attach a cluster', level: 1 })).toBeVisible()
     await page.getByLabel(/^Name/).fill('orders-etcd')
     await page.getByLabel(/^Endpoints/).fill(etcd.endpoints[0] ?? '')
     await page.getByRole('button', { name: 'Test connection' }).click()
@@ -38,7 +41,14 @@ test('etcd is attached, loses its leader, and says so itself', async ({ quorate 
     await expect(health.getByRole('cell', { name: /\d s old$/ })).toHaveCount(1)
     await expect(sentence(page)).toHaveText(AT_RISK, { timeout: 20_000 })
     await goTo(page, 'Events')
-    await expect.poll(async () => page.getByText(/was elected leader in term/).allInnerTexts().then((all) => all.some((text) => Number(/term (\d+)/.exec(text)?.[1]) > term))).toBe(true)
+    await expect
+      .poll(async () =>
+        page
+          .getByText(/was elected leader in term/)
+          .allInnerTexts()
+          .then((all) => all.some((text) => Number(/term (\d+)/.exec(text)?.[1]) > term)),
+      )
+      .toBe(true)
     await goTo(page, 'Incidents')
     await expect(page.getByText(new RegExp(`${leader} does not answer`)).first()).toBeVisible()
     await page.getByRole('button', { name: 'Copy the report' }).first().click()

@@ -13,12 +13,18 @@ test('the worst of thousands of queues stand first, and any other is found, open
     const names = grid.getByRole('rowheader')
     await expect(names.nth(2)).toHaveText('mail.5')
     expect(await names.count()).toBeLessThan(40)
-    await expect(page.getByRole('list', { name: 'Members' }).getByRole('listitem')).toContainText(['2 queues need it: do not restart', '2 queues need it', 'may be restarted'])
+    await expect(page.getByRole('list', { name: 'Members' }).getByRole('listitem')).toContainText([
+      '2 queues need it: do not restart',
+      '2 queues need it',
+      'may be restarted',
+    ])
 
     await names.first().click()
     await expect(drawer).toContainText('says nothing of this group')
     await inBothThemes(page, 'groups')
-    expect((await accessibilityOf(page)).violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ''}`)).toEqual([])
+    expect((await accessibilityOf(page)).violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ''}`)).toEqual(
+      [],
+    )
     await grid.press('End')
     await expect(names.last()).toHaveText('webhooks.418')
 
@@ -28,7 +34,9 @@ test('the worst of thousands of queues stand first, and any other is found, open
     for (const key of ['Enter', 'ArrowDown', 'Enter']) await page.keyboard.press(key)
     await expect(drawer).toHaveAccessibleName('payments.410')
     await drawer.getByRole('link', { name: 'Consensus' }).click()
-    await expect(page.getByRole('combobox', { name: 'Group shown' }).locator('option:checked')).toHaveText('payments.410')
+    await expect(page.getByRole('combobox', { name: 'Group shown' }).locator('option:checked')).toHaveText(
+      'payments.410',
+    )
     await expect(page.locator('main [aria-busy="true"]')).toHaveCount(0)
     await page.screenshot({ path: screenshotPath('groups-consensus') })
 

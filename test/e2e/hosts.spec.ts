@@ -1,4 +1,7 @@
-/** A cluster on a host that was never seen: its key is compared, its password mistyped once, and nothing is left there in the end. */
+/**
+ * A cluster on a host that was never seen: its key is compared, its password mistyped once, and nothing is left there
+ * in the end.
+ */
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Page } from '@playwright/test'
@@ -11,7 +14,9 @@ const OTHER_KEY = `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI${'A'.repeat(43)}`
 /** Below the ports that Quorate and the system choose, and another one for each run. */
 const PORT = 10_400 + 3 * (process.pid % 500)
 let host: SshHost
-test.beforeEach(async () => { host = await startSshHost(PASSWORD) })
+test.beforeEach(async () => {
+  host = await startSshHost(PASSWORD)
+})
 test.afterEach(() => host.close())
 
 /** Members on a host would go on without the test. */
@@ -57,7 +62,9 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await password.fill(PASSWORD)
   await password.press('Enter')
 
-  await expect(page.getByText(`Port ${host.port} on db1 is in use by process ${process.pid}`)).toBeVisible({ timeout: 30_000 })
+  await expect(page.getByText(`Port ${host.port} on db1 is in use by process ${process.pid}`)).toBeVisible({
+    timeout: 30_000,
+  })
   await page.getByLabel('Port on each host').fill(String(PORT))
   await page.getByRole('button', { name: 'Start a 3-node cluster there' }).click()
   await expect(sentence(page)).toHaveText(QUORATE, { timeout: 60_000 })
@@ -67,7 +74,10 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   const adding = page.getByRole('alertdialog')
   await adding.getByLabel('Host of the new node').fill('db2')
   await adding.getByRole('button', { name: /^Add/ }).click()
-  await page.getByRole('dialog', { name: 'Is this really db2?' }).getByRole('button', { name: 'Do not connect' }).click()
+  await page
+    .getByRole('dialog', { name: 'Is this really db2?' })
+    .getByRole('button', { name: 'Do not connect' })
+    .click()
   await expect(adding).toContainText('No node was added.')
   await inBothThemes(page, `hosts-lab-${transport}`)
   await adding.getByRole('button', { name: 'Cancel' }).click()
@@ -84,7 +94,11 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   writeFileSync(host.knownHosts, known.replace(/ .*/, ` ${OTHER_KEY}`))
   await host.away(false)
   await page.getByRole('button', { name: 'Try again' }).click()
-  await expect(page.getByRole('main').getByRole('definition')).toHaveText([/^ssh-rsa SHA256:/, /^ssh-ed25519 SHA256:/, `${host.knownHosts}, line 1`])
+  await expect(page.getByRole('main').getByRole('definition')).toHaveText([
+    /^ssh-rsa SHA256:/,
+    /^ssh-ed25519 SHA256:/,
+    `${host.knownHosts}, line 1`,
+  ])
   await expect(page.getByRole('button', { name: /trust|connect/i })).toHaveCount(0)
   await inBothThemes(page, `hosts-changed-key-${transport}`)
   writeFileSync(host.knownHosts, known)
@@ -103,7 +117,9 @@ test('a cluster is created on a host over SSH, and removed again', async ({ quor
   await removeCluster(page)
 })
 
-test('a host behind a command is asked about once, and reached by the system\'s ssh; its cluster is taken up and upgraded', async ({ quorate }) => {
+test("a host behind a command is asked about once, and reached by the system's ssh; its cluster is taken up and upgraded", async ({
+  quorate,
+}) => {
   test.setTimeout(240_000)
   const { page, transport } = quorate
   await createWithOlderRelease(host, 'Cluster')

@@ -17,7 +17,14 @@ const isAlive = (pid: number): boolean => {
 }
 
 const processesNamed = (app: ElectronApplication, name: string): Promise<number[]> =>
-  app.evaluate(({ app: electron }, wanted) => electron.getAppMetrics().filter((each) => each.name?.startsWith(wanted)).map((each) => each.pid), name)
+  app.evaluate(
+    ({ app: electron }, wanted) =>
+      electron
+        .getAppMetrics()
+        .filter((each) => each.name?.startsWith(wanted))
+        .map((each) => each.pid),
+    name,
+  )
 
 /** With the local cluster of the first run, all of its three nodes up. */
 async function launchWithCluster() {
@@ -36,10 +43,11 @@ test('a window that crashed is loaded again', async ({ quorate }) => {
   await app!.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.webContents.forcefullyCrashRenderer())
   const log = path.join(quorate.dataDirectory, 'desktop.log')
   await expect.poll(() => existsSync(log) && readFileSync(log, 'utf8')).toContain('the page ended')
-  const address = () => app!.evaluate(async ({ BrowserWindow }) => {
-    const contents = BrowserWindow.getAllWindows()[0]?.webContents
-    return contents === undefined || contents.isCrashed() || contents.isLoading() ? 'not yet' : contents.getURL()
-  })
+  const address = () =>
+    app!.evaluate(async ({ BrowserWindow }) => {
+      const contents = BrowserWindow.getAllWindows()[0]?.webContents
+      return contents === undefined || contents.isCrashed() || contents.isLoading() ? 'not yet' : contents.getURL()
+    })
   await expect.poll(address).toMatch(/^app:\/\/quorate\/index\.html/)
 })
 
@@ -63,14 +71,20 @@ test('size, place and zoom are found again', async ({ quorate }) => {
     return { bounds: window?.getBounds(), zoom: window?.webContents.getZoomLevel() }
   })
   expect(now.bounds).toMatchObject({ width: 900, height: 640 })
-  await expect.poll(() => quorate.app!.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.webContents.getZoomLevel())).toBe(1)
+  await expect
+    .poll(() =>
+      quorate.app!.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.webContents.getZoomLevel()),
+    )
+    .toBe(1)
 })
 
 test('a second start on the same data ends and leaves the first alone', async ({ quorate }) => {
   // As a person starts it: a debugger's line to a program that ends at once breaks at any moment.
   const { spawnfile } = quorate.app!.process()
   const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : []
-  const second = spawn(spawnfile, [...sandbox, root, '--data', quorate.dataDirectory, '--no-sandbox-cluster'], { stdio: 'ignore' })
+  const second = spawn(spawnfile, [...sandbox, root, '--data', quorate.dataDirectory, '--no-sandbox-cluster'], {
+    stdio: 'ignore',
+  })
   expect((await once(second, 'exit'))[0]).toBe(0)
   expect(await quorate.app!.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().length)).toBe(1)
 })

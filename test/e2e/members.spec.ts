@@ -2,13 +2,26 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import path from 'node:path'
 import { expect, test } from './support'
-import { AT_RISK, chooseLanguage, goTo, goToLab, inBothThemes, leaderOf, QUORATE, sentence, startLocalCluster, WRITES_STOPPED } from './support/story'
+import {
+  AT_RISK,
+  chooseLanguage,
+  goTo,
+  goToLab,
+  inBothThemes,
+  leaderOf,
+  QUORATE,
+  sentence,
+  startLocalCluster,
+  WRITES_STOPPED,
+} from './support/story'
 
 const CATCHES_UP = { timeout: 60_000 }
 /** Where the first write of a segment file begins. */
 const SEGMENT_HEADER_BYTES = 32
 
-test('the member that was preferred at the beginning leads, and another does once it is preferred', async ({ quorate }) => {
+test('the member that was preferred at the beginning leads, and another does once it is preferred', async ({
+  quorate,
+}) => {
   test.setTimeout(240_000)
   const { page, transport } = quorate
   await page.getByText('Options', { exact: true }).click()
@@ -41,14 +54,19 @@ test('the member that was preferred at the beginning leads, and another does onc
   expect(await leaderOf(page)).toBe('n3')
 })
 
-test('a member that will not come back is replaced in one step, and the cluster tolerates a failure again', async ({ quorate }) => {
+test('a member that will not come back is replaced in one step, and the cluster tolerates a failure again', async ({
+  quorate,
+}) => {
   test.setTimeout(240_000)
   const { page, transport } = quorate
   await startLocalCluster(page)
   await expect(sentence(page)).toHaveText(QUORATE)
   const lost = (await leaderOf(page)) === 'n3' ? 'n2' : 'n3'
   await goToLab(page, 'Options')
-  await page.getByRole('group', { name: `Actions on ${lost}` }).getByRole('button', { name: 'Kill' }).click()
+  await page
+    .getByRole('group', { name: `Actions on ${lost}` })
+    .getByRole('button', { name: 'Kill' })
+    .click()
   await expect(sentence(page)).toHaveText(AT_RISK)
   await page.getByRole('button', { name: `Membership of ${lost}` }).click()
   await page.getByRole('menuitem', { name: 'Replace…' }).click()
@@ -96,7 +114,9 @@ test('a damaged member is shown as such, and refilled from the others out of its
 
 /** Changes a byte of the first write in the log of a node that does not run. */
 function flipByteOf(dataDirectory: string, nodeId: string): void {
-  const found = readdirSync(dataDirectory, { recursive: true, withFileTypes: true }).find((each) => each.isFile() && path.basename(each.parentPath) === nodeId && each.name.startsWith('segment-'))
+  const found = readdirSync(dataDirectory, { recursive: true, withFileTypes: true }).find(
+    (each) => each.isFile() && path.basename(each.parentPath) === nodeId && each.name.startsWith('segment-'),
+  )
   const file = path.join(found?.parentPath ?? '', found?.name ?? '')
   const bytes = readFileSync(file)
   const at = bytes.findIndex((byte, i) => i >= SEGMENT_HEADER_BYTES && byte !== 0)
@@ -113,7 +133,11 @@ test('without a leader nobody is asked to hand leadership on', async ({ quorate 
   const handOn = page.getByRole('button', { name: 'Hand leadership on…' })
   await expect(handOn).toBeEnabled()
   const others = ['n1', 'n2', 'n3'].filter((name) => name !== leader)
-  for (const name of others) await page.getByRole('group', { name: `Actions on ${name}` }).getByRole('button', { name: 'Kill' }).click()
+  for (const name of others)
+    await page
+      .getByRole('group', { name: `Actions on ${name}` })
+      .getByRole('button', { name: 'Kill' })
+      .click()
   await expect(sentence(page)).toHaveText(WRITES_STOPPED, { timeout: 30_000 })
   await expect(handOn).toBeDisabled({ timeout: 30_000 })
   const base = page.url()

@@ -1,18 +1,29 @@
-/** One night in the real window: a notification, its card, the moment, the report. It begins in English and ends in Chinese. */
+/**
+ * One night in the real window: a notification, its card, the moment, the report. It begins in English and ends in
+ * Chinese.
+ */
 import type { ElectronApplication, Locator, Page } from '@playwright/test'
 import type { Notification } from 'electron'
 import { expect, screenshotPath, test } from './support'
 import { accessibilityOf, chooseLanguage, goTo, leaderOf, sentence, startLocalCluster, termOf } from './support/story'
 
-/** The screen of a test has no notification service: what would be shown there is collected. A busy machine has disturbances of its own, which are left out. */
+/**
+ * The screen of a test has no notification service: what would be shown there is collected. A busy machine has
+ * disturbances of its own, which are left out.
+ */
 async function notificationsOf(app: ElectronApplication) {
   const shown = await app.evaluateHandle((electron) => {
     const list: Notification[] = []
     electron.Notification.isSupported = () => true
-    electron.Notification.prototype.show = function show(this: Notification) { if (/Lab|实验室/.test(this.body)) list.push(this) }
+    electron.Notification.prototype.show = function show(this: Notification) {
+      if (/Lab|实验室/.test(this.body)) list.push(this)
+    }
     return list
   })
-  return { bodies: () => shown.evaluate((list) => list.map(({ body }) => body)), pressLast: () => shown.evaluate((list) => void list.at(-1)?.emit('click')) }
+  return {
+    bodies: () => shown.evaluate((list) => list.map(({ body }) => body)),
+    pressLast: () => shown.evaluate((list) => void list.at(-1)?.emit('click')),
+  }
 }
 
 async function lookAt(page: Page, name: string): Promise<void> {
@@ -22,7 +33,10 @@ async function lookAt(page: Page, name: string): Promise<void> {
 
 /** The silence is ended again, so that the end of the incident is told. */
 async function acknowledgeAndSilence(page: Page, card: Locator): Promise<void> {
-  for (const [name, text, shown] of [['Acknowledge', 'on it', /seen [\d:]+on it/], ['Silence…', 'repair', /silent until/]] as const) {
+  for (const [name, text, shown] of [
+    ['Acknowledge', 'on it', /seen [\d:]+on it/],
+    ['Silence…', 'repair', /silent until/],
+  ] as const) {
     await card.getByRole('button', { name }).press('Enter')
     await page.locator('input:focus').fill(text)
     await page.keyboard.press('Enter')
@@ -48,10 +62,15 @@ test('the leader is killed at night: one notification, one card, the moment and 
   const term = await termOf(page)
   const killed = `${leader} was killed in the Lab.`
   const lab = new URL(page.url()).hash.replace(/\w+$/, 'lab')
-  for (const key of ['k', 'Enter']) await page.getByRole('region', { name: 'Drawing' }).locator(`[data-node="${leader}"]`).press(key)
-  await expect(sentence(page)).toHaveText(new RegExp(`^Writes go on\\. .* ${leader} is down.*losing one more stops writes\\.$`))
+  for (const key of ['k', 'Enter'])
+    await page.getByRole('region', { name: 'Drawing' }).locator(`[data-node="${leader}"]`).press(key)
+  await expect(sentence(page)).toHaveText(
+    new RegExp(`^Writes go on\\. .* ${leader} is down.*losing one more stops writes\\.$`),
+  )
   await expect.poll(() => termOf(page)).toBeGreaterThan(term)
-  await expect(page.getByRole('list', { name: 'What each fault did' })).toContainText(new RegExp(`${leader}.* killed.*Without a leader for [\\d.]+ m?s\\.`))
+  await expect(page.getByRole('list', { name: 'What each fault did' })).toContainText(
+    new RegExp(`${leader}.* killed.*Without a leader for [\\d.]+ m?s\\.`),
+  )
 
   await expect.poll(notifications.bodies, { timeout: 30_000 }).toEqual([expect.stringContaining(killed)])
   await notifications.pressLast()
@@ -61,22 +80,36 @@ test('the leader is killed at night: one notification, one card, the moment and 
   await expect(card).toContainText(`${leader} does not answer`)
   await lookAt(page, 'card-en')
   for (const key of ['Tab', 'Tab', 'Enter']) await page.keyboard.press(key)
-  await expect.poll(copied).toMatch(new RegExp(`^# [\\d:]+ ${killed}\\n\\nn\\d took over[^]+\\*\\*Ended\\*\\*: not yet[^]+## How it went`))
+  await expect
+    .poll(copied)
+    .toMatch(new RegExp(`^# [\\d:]+ ${killed}\\n\\nn\\d took over[^]+\\*\\*Ended\\*\\*: not yet[^]+## How it went`))
   for (const key of ['Shift+Tab', 'Enter']) await page.keyboard.press(key)
   await expect(page.getByText(/^Viewing /)).toBeVisible()
-  const drawnDown = page.locator('.stage:not(.loading)').getByRole('button', { name: new RegExp(`^${leader} `) }).locator('.glyph-down')
+  const drawnDown = page
+    .locator('.stage:not(.loading)')
+    .getByRole('button', { name: new RegExp(`^${leader} `) })
+    .locator('.glyph-down')
   await expect(drawnDown).toBeVisible()
   await page.keyboard.press('End')
   await goTo(page, 'Events')
   await expect(page.getByRole('main').getByRole('button', { name: killed, expanded: true }).first()).toBeVisible()
   await page.screenshot({ path: screenshotPath('night-events-en') })
-  await page.getByRole('listitem').filter({ hasText: killed }).getByRole('link', { name: 'Open the card' }).first().click()
+  await page
+    .getByRole('listitem')
+    .filter({ hasText: killed })
+    .getByRole('link', { name: 'Open the card' })
+    .first()
+    .click()
   await acknowledgeAndSilence(page, card)
 
   await chooseLanguage(page, 'zh-CN')
-  await page.evaluate((hash) => { location.hash = hash }, lab)
+  await page.evaluate((hash) => {
+    location.hash = hash
+  }, lab)
   await page.getByRole('group', { name: leader }).getByRole('button', { name: '启动', exact: true }).click()
-  await expect.poll(notifications.bodies, { timeout: 45_000 }).toEqual([expect.any(String), expect.stringMatching(`结束.*${leader} 在实验室`)])
+  await expect
+    .poll(notifications.bodies, { timeout: 45_000 })
+    .toEqual([expect.any(String), expect.stringMatching(`结束.*${leader} 在实验室`)])
   await notifications.pressLast()
   const past = page.getByRole('article', { name: `${leader} 在实验室` })
   await expect(past).toBeFocused()
@@ -89,7 +122,10 @@ test('the leader is killed at night: one notification, one card, the moment and 
   await lookAt(page, 'moment-zh-CN')
   await page.keyboard.press('End')
   await expect(past).toBeHidden()
-  await page.locator('.time-bar').getByRole('button', { name: `${leader} 在实验室` }).press('Enter')
+  await page
+    .locator('.time-bar')
+    .getByRole('button', { name: `${leader} 在实验室` })
+    .press('Enter')
   await expect(past).toBeVisible()
   expect(quorate.complaints).toEqual([])
 })

@@ -1,17 +1,36 @@
-/** The options of a cluster: chosen as it is created, seen in force, changed while it runs and under load; and members of a chosen kind. */
+/**
+ * The options of a cluster: chosen as it is created, seen in force, changed while it runs and under load; and members
+ * of a chosen kind.
+ */
 import type { Page } from '@playwright/test'
 import { expect, test } from './support'
-import { allAgree, AT_RISK, chooseLanguage, goTo, goToLab, inBothThemes, leaderOf, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
+import {
+  allAgree,
+  AT_RISK,
+  chooseLanguage,
+  goTo,
+  goToLab,
+  inBothThemes,
+  leaderOf,
+  QUORATE,
+  sentence,
+  startLoad,
+  startLocalCluster,
+} from './support/story'
 
 const RESTARTS = { timeout: 90_000 }
 
 const panel = (page: Page) => page.getByRole('region', { name: 'What the members run with' })
 const progress = (page: Page) => page.getByRole('region', { name: 'Change under way' })
 const rowOf = (page: Page, option: string) => panel(page).getByRole('row', { name: new RegExp(`^${option}`) })
-const figure = (page: Page, name: string) => page.locator('dl').getByText(name, { exact: true }).locator('xpath=following-sibling::dd')
-const numberOf = async (page: Page, name: string): Promise<number> => Number((await figure(page, name).innerText()).replace(/\D/g, '') || '0')
+const figure = (page: Page, name: string) =>
+  page.locator('dl').getByText(name, { exact: true }).locator('xpath=following-sibling::dd')
+const numberOf = async (page: Page, name: string): Promise<number> =>
+  Number((await figure(page, name).innerText()).replace(/\D/g, '') || '0')
 
-test('options chosen at the beginning are in force, and one is changed under load, member by member, without an error', async ({ quorate }) => {
+test('options chosen at the beginning are in force, and one is changed under load, member by member, without an error', async ({
+  quorate,
+}) => {
   test.setTimeout(240_000)
   const { page, transport } = quorate
   await page.getByText('Options', { exact: true }).click()
@@ -56,7 +75,10 @@ test('options chosen at the beginning are in force, and one is changed under loa
   await page.keyboard.press('Enter')
   await expect(dialog).toBeHidden()
 
-  await expect(rowOf(page, 'Snapshot after').getByRole('cell').first()).toHaveText('20,000 entriesdefault 100,000 entries', RESTARTS)
+  await expect(rowOf(page, 'Snapshot after').getByRole('cell').first()).toHaveText(
+    '20,000 entriesdefault 100,000 entries',
+    RESTARTS,
+  )
   await expect(progress(page)).toBeHidden(RESTARTS)
   await expect(rowOf(page, 'Forwarding')).toContainText('On')
   await expect(sentence(page)).toHaveText(QUORATE, RESTARTS)
@@ -69,17 +91,26 @@ test('options chosen at the beginning are in force, and one is changed under loa
   await goTo(page, 'Events')
   await page.getByPlaceholder('Filter by text').fill('options')
   await expect(page.getByText('The new options are in force on all members that run.')).toBeVisible()
-  await expect(page.getByText(/^Options are being changed: snapshot-after 5000 → 20000\. Members are restarted one at a time: n\d, n\d, n\d\.$/)).toBeVisible()
+  await expect(
+    page.getByText(
+      /^Options are being changed: snapshot-after 5000 → 20000\. Members are restarted one at a time: n\d, n\d, n\d\.$/,
+    ),
+  ).toBeVisible()
   await inBothThemes(page, `options-events-${transport}`)
 
   const again = await quorate.restart()
-  await again.getByRole('navigation', { name: 'Clusters' }).getByRole('link', { name: /Local cluster/ }).click()
+  await again
+    .getByRole('navigation', { name: 'Clusters' })
+    .getByRole('link', { name: /Local cluster/ })
+    .click()
   await expect(sentence(again)).toHaveText(QUORATE, { timeout: 60_000 })
   await goToLab(again, 'Options')
   await expect(rowOf(again, 'Snapshot after')).toContainText('20,000 entries')
 })
 
-test('a change waits for a member that does not answer, is cancelled, and goes on once the member is back', async ({ quorate }) => {
+test('a change waits for a member that does not answer, is cancelled, and goes on once the member is back', async ({
+  quorate,
+}) => {
   test.setTimeout(240_000)
   const { page, transport } = quorate
   await page.getByRole('radio', { name: '5', exact: true }).click()
@@ -98,7 +129,10 @@ test('a change waits for a member that does not answer, is cancelled, and goes o
   await dialog.getByRole('button', { name: 'Change the options' }).click()
   await expect(progress(page).getByText(`${last} not running; waiting for it`)).toBeVisible(RESTARTS)
   await expect(progress(page).getByText('3 of 5 members are done.')).toBeVisible()
-  const [bar, filled] = await Promise.all([progress(page).getByRole('progressbar').boundingBox(), progress(page).getByRole('progressbar').locator('div').boundingBox()])
+  const [bar, filled] = await Promise.all([
+    progress(page).getByRole('progressbar').boundingBox(),
+    progress(page).getByRole('progressbar').locator('div').boundingBox(),
+  ])
   expect((filled?.width ?? 0) / (bar?.width ?? 1)).toBeCloseTo(0.6, 1)
   await progress(page).scrollIntoViewIfNeeded()
   await inBothThemes(page, `options-waiting-${transport}`)
@@ -192,7 +226,9 @@ test('a node joins as what it was chosen to be: a learner does not vote, a witne
   await expect(dialog.getByText('It receives the log and does not vote until it is made a voter.')).toBeVisible()
   await dialog.getByRole('button', { name: 'Add the node' }).click()
   await expect(dialog).toBeHidden({ timeout: 30_000 })
-  await expect(page.getByRole('row', { name: /^n4/ }).first()).toContainText('Learner · does not vote', { timeout: 30_000 })
+  await expect(page.getByRole('row', { name: /^n4/ }).first()).toContainText('Learner · does not vote', {
+    timeout: 30_000,
+  })
   await expect(sentence(page)).toHaveText(QUORATE)
 
   await page.getByRole('button', { name: 'Add a node…' }).click()

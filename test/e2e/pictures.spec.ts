@@ -3,12 +3,32 @@ import type { Page } from '@playwright/test'
 import { pagesOf } from '../../src/renderer/src/app/cluster-pages'
 import { expect, screenshotPath, test } from './support'
 import { command } from './support/command'
-import { accessibilityOf, chooseLanguage, goTo, goToLab, leaderOf, openCluster, sentence, startLoad, startLocalCluster, type Language } from './support/story'
+import {
+  accessibilityOf,
+  chooseLanguage,
+  goTo,
+  goToLab,
+  leaderOf,
+  openCluster,
+  sentence,
+  startLoad,
+  startLocalCluster,
+  type Language,
+} from './support/story'
 import { visit } from './support/visit'
 
-const SIZES = [{ width: 1440, height: 900 }, { width: 1024, height: 700 }, { width: 1920, height: 1080 }] as const
+const SIZES = [
+  { width: 1440, height: 900 },
+  { width: 1024, height: 700 },
+  { width: 1920, height: 1080 },
+] as const
 const STATES = ['healthy', 'disturbed', 'stopped'] as const
-const LOOKS = [['en', 'light'], ['zh-CN', 'dark'], ['en', 'dark'], ['zh-CN', 'light']] as const satisfies readonly (readonly [Language, string])[]
+const LOOKS = [
+  ['en', 'light'],
+  ['zh-CN', 'dark'],
+  ['en', 'dark'],
+  ['zh-CN', 'light'],
+] as const satisfies readonly (readonly [Language, string])[]
 /** Pages that look the same in every state: each state takes them in one of the sizes. */
 const STATELESS = ['welcome', 'attach', 'take-up', 'hosts', 'settings', 'simulator']
 const INCIDENT_VIEWS = ['past', 'silences', 'rules']
@@ -30,13 +50,21 @@ async function picturesOf(page: Page, base: string, state: (typeof STATES)[numbe
     await chooseLanguage(page, language)
     await page.setViewportSize(size)
     await page.emulateMedia({ colorScheme })
-    for (const path of ['/', ...pagesOf({ isManaged: true }, null).map((name) => `${base}/${name}`), ...(hasAll ? STATELESS.map((name) => `/${name}`) : [])]) {
+    for (const path of [
+      '/',
+      ...pagesOf({ isManaged: true }, null).map((name) => `${base}/${name}`),
+      ...(hasAll ? STATELESS.map((name) => `/${name}`) : []),
+    ]) {
       const name = path.split('/').at(-1) || 'overview'
       if (wanted?.includes(name) === false) continue
       await visit(page, path)
       await picture(page, `${name}-${look}`)
       for (const [index, view] of name === 'alerts' && hasAll ? INCIDENT_VIEWS.entries() : []) {
-        await page.getByRole('main').getByRole('radio').nth(index + 1).click()
+        await page
+          .getByRole('main')
+          .getByRole('radio')
+          .nth(index + 1)
+          .click()
         await picture(page, `${name}-${view}-${look}`)
       }
     }
@@ -55,7 +83,10 @@ test('every page: healthy, disturbed and stopped', { tag: '@pictures' }, async (
   await startLoad(page)
   await picturesOf(page, base, 'healthy')
 
-  await page.getByRole('group', { name: `Actions on ${await leaderOf(page)}` }).getByRole('button', { name: 'Kill' }).click()
+  await page
+    .getByRole('group', { name: `Actions on ${await leaderOf(page)}` })
+    .getByRole('button', { name: 'Kill' })
+    .click()
   await goTo(page, 'Incidents')
   await expect(page.getByRole('article', { name: 'was killed' })).toContainText('firing')
   await picturesOf(page, base, 'disturbed')
@@ -69,10 +100,14 @@ test('every page: healthy, disturbed and stopped', { tag: '@pictures' }, async (
 
 /** Kinds whose pages look different: how each is made, and what disturbs it. */
 const KINDS = [
-  ['chain', ['--nodes', '5'], ['kill', 'n1']], ['primary-backup', ['--witnesses', '2'], ['kill', 'n3']],
-  ['quorum', ['--nodes', '5'], ['kill', 'n2']], ['multi-primary', [], ['partition', 'n1,n2/n3']],
+  ['chain', ['--nodes', '5'], ['kill', 'n1']],
+  ['primary-backup', ['--witnesses', '2'], ['kill', 'n3']],
+  ['quorum', ['--nodes', '5'], ['kill', 'n2']],
+  ['multi-primary', [], ['partition', 'n1,n2/n3']],
 ] as const
-const OF_KINDS = ['lab', 'topology', 'health', 'consensus', 'alerts', 'events', 'replication'].filter((name) => wanted?.includes(name) !== false)
+const OF_KINDS = ['lab', 'topology', 'health', 'consensus', 'alerts', 'events', 'replication'].filter(
+  (name) => wanted?.includes(name) !== false,
+)
 
 for (const [kind, flags, fault] of KINDS) {
   test(`the pages of ${kind}: healthy, disturbed and in the past`, { tag: '@pictures' }, async ({ quorate }) => {
@@ -105,7 +140,18 @@ for (const [kind, flags, fault] of KINDS) {
     for (const key of ['End', 'PageDown', 'Enter', 'Escape']) await chart.press(key)
     await picture(page, `${kind}-replication-past`)
     if (kind === 'multi-primary') {
-      for (const member of ['n1', 'n3']) await command(quorate, 'data', 'put', 'cart', `tea from ${member}`, '--member', member, '--consistency', 'eventual')
+      for (const member of ['n1', 'n3'])
+        await command(
+          quorate,
+          'data',
+          'put',
+          'cart',
+          `tea from ${member}`,
+          '--member',
+          member,
+          '--consistency',
+          'eventual',
+        )
       await command(quorate, 'cluster', 'fault', 'heal')
       await visit(page, `${base}/conflicts`)
       await picture(page, `${kind}-conflicts-past`)

@@ -15,16 +15,23 @@ test('a probe that is cancelled undoes its faults; the next one draws its verdic
   await expect(page.getByRole('progressbar', { name: 'The clients read and write' })).toBeVisible()
   // The same button cancels, so the focus stays.
   await page.keyboard.press('Enter')
-  await expect(page.getByRole('region', { name: 'Undecided: causal' })).toContainText('The probe was cancelled. All its faults are undone.', SLOW)
+  await expect(page.getByRole('region', { name: 'Undecided: causal' })).toContainText(
+    'The probe was cancelled. All its faults are undone.',
+    SLOW,
+  )
 
   await page.getByRole('combobox', { name: 'For' }).selectOption({ label: '10 s' })
   await page.getByRole('button', { name: 'Probe again' }).click()
   const verdict = page.getByRole('region', { name: 'Promised and kept: causal' })
   await expect(verdict).toContainText(/All [\d,]+ answers fit the promise/, SLOW)
   await expect(verdict.getByRole('group')).toContainText(/put k\d+ = /)
-  await expect(page.getByRole('region', { name: 'The same again' })).toContainText('--model kv --consistency causal-convergence')
+  await expect(page.getByRole('region', { name: 'The same again' })).toContainText(
+    '--model kv --consistency causal-convergence',
+  )
   // The button is changing its colours.
-  await page.getByRole('button', { name: 'Probe again' }).evaluate((button) => Promise.allSettled(button.getAnimations().map(({ finished }) => finished)).then(() => null))
+  await page
+    .getByRole('button', { name: 'Probe again' })
+    .evaluate((button) => Promise.allSettled(button.getAnimations().map(({ finished }) => finished)).then(() => null))
   expect((await accessibilityOf(page)).violations).toEqual([])
   await inBothThemes(page, 'probe-kept')
 })

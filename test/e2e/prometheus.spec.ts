@@ -7,22 +7,48 @@ import { EtcdTestCluster, etcdInstalled } from '../integration/support/etcd-clus
 import { expect, screenshotPath, test } from './support'
 import { goTo } from './support/story'
 
-test('charts reach back with a Prometheus and say so, and the settings tell of a port in use', async ({ quorate: { page, dataDirectory, complaints } }) => {
-  test.skip(!etcdInstalled(), 'There is no etcd on this machine. Install it with: apt-get install etcd-server etcd-client openssl')
+test('charts reach back with a Prometheus and say so, and the settings tell of a port in use', async ({
+  quorate: { page, dataDirectory, complaints },
+}) => {
+  test.skip(
+    !etcdInstalled(),
+    'There is no etcd on this machine. Install it with: apt-get install etcd-server etcd-client openssl',
+  )
   const etcd = await EtcdTestCluster.start({ members: 1 })
   const prometheus = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://any').searchParams
     const [start = 0, end = 0, step = 1] = ['start', 'end', 'step'].map((name) => Number(asked.get(name)))
-    const values = Array.from({ length: Math.floor((end - start) / step) + 1 }, (_, i) => [start + i * step, String(5 + Math.sin(i / 9))])
-    response.end(JSON.stringify({ status: 'success', data: { result: [{ metric: { server_id: /server_id=~"(\w+)/.exec(asked.get('query') ?? '')?.[1], instance: 'db1:2379' }, values }] } }))
+    const values = Array.from({ length: Math.floor((end - start) / step) + 1 }, (_, i) => [
+      start + i * step,
+      String(5 + Math.sin(i / 9)),
+    ])
+    response.end(
+      JSON.stringify({
+        status: 'success',
+        data: {
+          result: [
+            {
+              metric: { server_id: /server_id=~"(\w+)/.exec(asked.get('query') ?? '')?.[1], instance: 'db1:2379' },
+              values,
+            },
+          ],
+        },
+      }),
+    )
   }).listen(0, '127.0.0.1')
   try {
     await once(prometheus, 'listening')
     const { port } = prometheus.address() as AddressInfo
     const client = await connectToConsole(dataDirectory)
-    await client?.call('engines.attach', { name: 'orders', target: { endpoints: etcd.endpoints, tls: null, auth: null } })
+    await client?.call('engines.attach', {
+      name: 'orders',
+      target: { endpoints: etcd.endpoints, tls: null, auth: null },
+    })
     client?.close()
-    await page.getByRole('link', { name: /orders/ }).first().click()
+    await page
+      .getByRole('link', { name: /orders/ })
+      .first()
+      .click()
     await goTo(page, 'Health')
     await page.getByRole('button', { name: 'Actions for orders' }).click()
     await page.getByRole('menuitem', { name: 'History from Prometheus…' }).click()

@@ -1,10 +1,16 @@
-/** The pictures of the README, taken of real clusters: `npm run e2e -- readme`, then copy them as docs/HACKING.md says. */
+/**
+ * The pictures of the README, taken of real clusters: `npm run e2e -- readme`, then copy them as docs/HACKING.md says.
+ */
 import type { Page } from '@playwright/test'
 import { expect, screenshotPath, test } from './support'
 import { allAgree, AT_RISK, goTo, leaderOf, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
 
 async function completedOn(page: Page): Promise<number> {
-  const text = await page.locator('dl').getByText('Completed', { exact: true }).locator('xpath=following-sibling::dd').innerText()
+  const text = await page
+    .locator('dl')
+    .getByText('Completed', { exact: true })
+    .locator('xpath=following-sibling::dd')
+    .innerText()
   return Number(text.replace(/\D/g, ''))
 }
 
@@ -35,7 +41,9 @@ test('a cluster under load that lost its leader once, in pictures', { tag: '@pic
   await expect(page.getByText(new RegExp(`^${leader} does not answer`)).first()).toBeVisible()
   await picture('alerts')
   await goTo(page, 'Consensus')
-  await expect.poll(async () => (await page.locator('main').innerText()).includes('No election in this stretch')).toBe(false)
+  await expect
+    .poll(async () => (await page.locator('main').innerText()).includes('No election in this stretch'))
+    .toBe(false)
   await picture('consensus')
   await goTo(page, 'Lab')
   const before = await completedNow()
@@ -71,7 +79,9 @@ test('a PBFT cluster with a liar in it, in a picture', { tag: '@pictures' }, asy
   test.setTimeout(180_000)
   const { page } = quorate
   await startLocalCluster(page)
-  await page.evaluate(() => { location.hash = '#/welcome' })
+  await page.evaluate(() => {
+    location.hash = '#/welcome'
+  })
   await page.getByRole('radio', { name: 'PBFT' }).click()
   await page.getByRole('button', { name: 'Start a local 4-node cluster' }).click()
   await expect(sentence(page)).toHaveText(allAgree(4), { timeout: 60_000 })

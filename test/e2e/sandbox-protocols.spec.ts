@@ -1,6 +1,19 @@
-/** A group in which one may lie, in the real window: made, watched, lied to, and healed. And a cluster whose members change. */
+/**
+ * A group in which one may lie, in the real window: made, watched, lied to, and healed. And a cluster whose members
+ * change.
+ */
 import { expect, test } from './support'
-import { allAgree, goTo, goToLab, inBothThemes, leaderOf, QUORATE, sentence, startLoad, startLocalCluster } from './support/story'
+import {
+  allAgree,
+  goTo,
+  goToLab,
+  inBothThemes,
+  leaderOf,
+  QUORATE,
+  sentence,
+  startLoad,
+  startLocalCluster,
+} from './support/story'
 
 test('a PBFT cluster: views and a primary, a liar that the others expose, and its undo', async ({ quorate }) => {
   test.setTimeout(180_000)
@@ -23,15 +36,20 @@ test('a PBFT cluster: views and a primary, a liar that the others expose, and it
   await expect(page.getByText('1 liar among 4 members; the cluster tolerates 1.')).toBeVisible()
   // Whichever is told first: that it broke the protocol, or that it fell behind the others.
   await expect(sentence(page)).toHaveText(/^Writes go on\. .*losing one more stops writes\.$/, { timeout: 60_000 })
-  await expect(page.locator('dl').getByText('Lies outvoted', { exact: true }).locator('xpath=following-sibling::dd')).not.toHaveText('0', { timeout: 60_000 })
+  await expect(
+    page.locator('dl').getByText('Lies outvoted', { exact: true }).locator('xpath=following-sibling::dd'),
+  ).not.toHaveText('0', { timeout: 60_000 })
   await inBothThemes(page, 'protocols-lab-liar')
   await goTo(page, 'Incidents')
-  await expect(page.getByText(new RegExp(`^${primary} broke the protocol, according to `)).first()).toBeVisible({ timeout: 30_000 })
+  await expect(page.getByText(new RegExp(`^${primary} broke the protocol, according to `)).first()).toBeVisible({
+    timeout: 30_000,
+  })
 
   await goTo(page, 'Lab')
   await page.getByRole('button', { name: `Undo: ${primary} equivocates` }).click()
   await expect(page.getByText('0 in force')).toBeVisible()
-  // Proofs outlast the lie. As it is honest again it contradicts what it said before, which may prove the lie once more.
+  // Proofs outlast the lie. As it is honest again it contradicts what it said before, which may prove the lie once
+  // more.
   await expect(async () => {
     const trust = page.getByRole('button', { name: `Trust ${primary} again` })
     if (await trust.isVisible()) await trust.click()

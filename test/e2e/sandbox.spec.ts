@@ -55,7 +55,11 @@ test('closed and opened again, the cluster runs on and its history is there', as
   const { transport } = quorate
   await startLocalCluster(quorate.page)
   // The story is about the leader of term 1. After a split vote that term has none, so it takes a new cluster.
-  for (let left = 3; left > 0 && !(await sentence(quorate.page).filter({ hasText: QUORATE }).innerText()).includes('(term 1)'); left--) {
+  for (
+    let left = 3;
+    left > 0 && !(await sentence(quorate.page).filter({ hasText: QUORATE }).innerText()).includes('(term 1)');
+    left--
+  ) {
     await command(quorate, 'cluster', 'remove', 'Local cluster', '--yes')
     await quorate.page.getByRole('link', { name: 'Overview' }).first().click()
     await startLocalCluster(quorate.page)

@@ -16,16 +16,36 @@ interface Preferences {
 
 /** One window for all. The policy comes first: others try what it blocks, which it reports. */
 let quorate: Awaited<ReturnType<typeof openQuorate>>
-test.beforeAll(async () => { quorate = await openQuorate({ transport: 'desktop', firstCluster: false }) })
+test.beforeAll(async () => {
+  quorate = await openQuorate({ transport: 'desktop', firstCluster: false })
+})
 test.afterAll(() => quorate.close())
 
 test('every page is sandboxed, isolated and without Node', async () => {
   const all = await quorate.app!.evaluate(({ webContents }) =>
-    webContents.getAllWebContents().map((contents) => (contents as unknown as { getLastWebPreferences(): unknown }).getLastWebPreferences() as Preferences))
+    webContents
+      .getAllWebContents()
+      .map(
+        (contents) =>
+          (contents as unknown as { getLastWebPreferences(): unknown }).getLastWebPreferences() as Preferences,
+      ),
+  )
   expect(all.length).toBeGreaterThan(0)
   for (const preferences of all) {
-    expect(preferences).toMatchObject({ sandbox: true, contextIsolation: true, nodeIntegration: false, webSecurity: true })
-    for (const off of ['nodeIntegrationInWorker', 'nodeIntegrationInSubFrames', 'allowRunningInsecureContent', 'experimentalFeatures', 'webviewTag', 'enableBlinkFeatures']) {
+    expect(preferences).toMatchObject({
+      sandbox: true,
+      contextIsolation: true,
+      nodeIntegration: false,
+      webSecurity: true,
+    })
+    for (const off of [
+      'nodeIntegrationInWorker',
+      'nodeIntegrationInSubFrames',
+      'allowRunningInsecureContent',
+      'experimentalFeatures',
+      'webviewTag',
+      'enableBlinkFeatures',
+    ]) {
       expect(Boolean(preferences[off]), off).toBe(false)
     }
   }
@@ -44,8 +64,19 @@ test('the operating system holds the page in its sandbox', async () => {
 })
 
 test('the policy is a header, and holds', async () => {
-  const policy = await quorate.page.evaluate(async () => (await fetch('/index.html')).headers.get('content-security-policy'))
-  for (const part of ["default-src 'none'", "script-src 'self'", "object-src 'none'", "base-uri 'none'", "form-action 'none'", "frame-ancestors 'none'", "require-trusted-types-for 'script'", 'trusted-types vue']) {
+  const policy = await quorate.page.evaluate(async () =>
+    (await fetch('/index.html')).headers.get('content-security-policy'),
+  )
+  for (const part of [
+    "default-src 'none'",
+    "script-src 'self'",
+    "object-src 'none'",
+    "base-uri 'none'",
+    "form-action 'none'",
+    "frame-ancestors 'none'",
+    "require-trusted-types-for 'script'",
+    'trusted-types vue',
+  ]) {
     expect(policy).toContain(part)
   }
   expect(policy).not.toContain('unsafe')
@@ -57,7 +88,10 @@ test('the policy is a header, and holds', async () => {
       // What an attacker would do with markup or text that reached a script sink.
       function: () => Reflect.construct(Function, ['return 1']),
       markup: () => (document.createElement('div').innerHTML = '<b>x</b>'),
-      policy: () => (window as unknown as { trustedTypes: { createPolicy(name: string, rules: object): unknown } }).trustedTypes.createPolicy('other', {}),
+      policy: () =>
+        (
+          window as unknown as { trustedTypes: { createPolicy(name: string, rules: object): unknown } }
+        ).trustedTypes.createPolicy('other', {}),
     }
     return Object.entries(tries).map(([name, attempt]) => {
       try {
@@ -74,15 +108,31 @@ test('the policy is a header, and holds', async () => {
 test('pages come from the own scheme, and files are out of reach', async () => {
   expect(await quorate.page.evaluate(() => location.origin)).toBe('app://quorate')
   for (const url of ['file:///etc/hostname', 'https://example.com/', 'http://127.0.0.1:1/', 'app://other/index.html']) {
-    expect(await quorate.page.evaluate((target) => fetch(target).then(() => 'answered', () => 'rejected'), url), url).toBe('rejected')
+    expect(
+      await quorate.page.evaluate(
+        (target) =>
+          fetch(target).then(
+            () => 'answered',
+            () => 'rejected',
+          ),
+        url,
+      ),
+      url,
+    ).toBe('rejected')
   }
   for (const path of ['/../package.json', '/%2e%2e/main/index.js', '/missing.js', '/..%2fmain%2findex.js']) {
-    expect(await quorate.page.evaluate((target) => fetch(target).then((answer) => answer.status), `app://quorate${path}`), path).toBe(404)
+    expect(
+      await quorate.page.evaluate((target) => fetch(target).then((answer) => answer.status), `app://quorate${path}`),
+      path,
+    ).toBe(404)
   }
 })
 
 test('each load has a nonce of its own', async () => {
-  const nonceOf = () => quorate.page.evaluate(async () => /name="csp-nonce" content="([^"]+)"/.exec(await (await fetch('/index.html')).text())?.[1])
+  const nonceOf = () =>
+    quorate.page.evaluate(
+      async () => /name="csp-nonce" content="([^"]+)"/.exec(await (await fetch('/index.html')).text())?.[1],
+    )
   const [first, second] = [await nonceOf(), await nonceOf()]
   expect(first).toMatch(/^[A-Za-z0-9+/]{22}==$/)
   expect(second).not.toBe(first)
@@ -96,8 +146,17 @@ test('a command gets alerts only after a yes in a dialog that the page cannot an
   await page.getByRole('radio', { name: 'Rules' }).click()
   const receivers = page.getByRole('region', { name: 'Where alerts go' })
   await receivers.getByRole('radio', { name: 'Command' }).click()
-  await app!.evaluate(({ dialog }) => void Object.assign(dialog, { showMessageBox: ({ detail }: { detail: string }) => Promise.resolve({ response: Number(detail.startsWith('cat\n')) }) }))
-  for (const [program, told] of [['false', /run this in a terminal/], ['cat', /^cat$/]] as const) {
+  await app!.evaluate(
+    ({ dialog }) =>
+      void Object.assign(dialog, {
+        showMessageBox: ({ detail }: { detail: string }) =>
+          Promise.resolve({ response: Number(detail.startsWith('cat\n')) }),
+      }),
+  )
+  for (const [program, told] of [
+    ['false', /run this in a terminal/],
+    ['cat', /^cat$/],
+  ] as const) {
     await receivers.getByLabel('Program').fill(program)
     await page.keyboard.press('Enter')
     await expect(receivers.getByText(told)).toBeVisible()
@@ -132,29 +191,63 @@ test('nothing leads away from the page, and no window opens', async () => {
     form.submit()
     location.href = 'https://example.com/five'
   })
-  await expect.poll(() => app!.evaluate(() => (globalThis as unknown as { opened: string[] }).opened)).toEqual(['https://example.com/one'])
+  await expect
+    .poll(() => app!.evaluate(() => (globalThis as unknown as { opened: string[] }).opened))
+    .toEqual(['https://example.com/one'])
   expect(page.url()).toBe(before)
   expect(app!.windows().length).toBe(1)
 })
 
 test('a session made later is as closed as the first', async () => {
   const answer = await quorate.app!.evaluate(({ session }) =>
-    session.fromPartition('made-later').fetch('http://127.0.0.1:1/').then(() => 'answered', (error: Error) => error.message))
+    session
+      .fromPartition('made-later')
+      .fetch('http://127.0.0.1:1/')
+      .then(
+        () => 'answered',
+        (error: Error) => error.message,
+      ),
+  )
   expect(answer).toContain('ERR_BLOCKED_BY_CLIENT')
 })
 
 test('permissions are refused', async () => {
   const states = await quorate.page.evaluate(async () => {
-    const names = ['geolocation', 'notifications', 'camera', 'microphone', 'midi', 'clipboard-read', 'persistent-storage', 'idle-detection', 'screen-wake-lock']
-    return Promise.all(names.map(async (name) => {
-      const state = await navigator.permissions.query({ name: name as PermissionName }).then((status) => status.state, () => 'unknown')
-      return `${name}: ${state}`
-    }))
+    const names = [
+      'geolocation',
+      'notifications',
+      'camera',
+      'microphone',
+      'midi',
+      'clipboard-read',
+      'persistent-storage',
+      'idle-detection',
+      'screen-wake-lock',
+    ]
+    return Promise.all(
+      names.map(async (name) => {
+        const state = await navigator.permissions.query({ name: name as PermissionName }).then(
+          (status) => status.state,
+          () => 'unknown',
+        )
+        return `${name}: ${state}`
+      }),
+    )
   })
   expect(states.filter((state) => state.endsWith('granted'))).toEqual([])
-  const media = await quorate.page.evaluate(() => navigator.mediaDevices.getUserMedia({ audio: true }).then(() => 'given', () => 'refused'))
+  const media = await quorate.page.evaluate(() =>
+    navigator.mediaDevices.getUserMedia({ audio: true }).then(
+      () => 'given',
+      () => 'refused',
+    ),
+  )
   expect(media).toBe('refused')
-  const screen = await quorate.page.evaluate(() => navigator.mediaDevices.getDisplayMedia().then(() => 'given', () => 'refused'))
+  const screen = await quorate.page.evaluate(() =>
+    navigator.mediaDevices.getDisplayMedia().then(
+      () => 'given',
+      () => 'refused',
+    ),
+  )
   expect(screen).toBe('refused')
 })
 
@@ -164,13 +257,29 @@ test('the page has exactly the agreed functions of the desktop', async () => {
     frozen: Object.isFrozen(window.quorateDesktop),
     node: ['require', 'process', 'module', 'Buffer', 'ipcRenderer', 'electron'].filter((name) => name in window),
   }))
-  expect(seen).toEqual({ keys: ['connect', 'onOpenLink', 'onShowCluster', 'openTextFile', 'platform', 'saveFile'], frozen: true, node: [] })
+  expect(seen).toEqual({
+    keys: ['connect', 'onOpenLink', 'onShowCluster', 'openTextFile', 'platform', 'saveFile'],
+    frozen: true,
+    node: [],
+  })
 })
 
 test('input that was not agreed is refused and does no harm', async () => {
   const answers = await quorate.page.evaluate(async () => {
-    const desktop = window.quorateDesktop as unknown as Record<'saveFile' | 'openTextFile', (...input: unknown[]) => Promise<{ ok: boolean; error?: { code: string } }>>
-    const hostile: unknown[] = [undefined, null, 1, {}, [], 'x'.repeat(10_000), { __proto__: { url: 'https://example.com' } }, Number.NaN]
+    const desktop = window.quorateDesktop as unknown as Record<
+      'saveFile' | 'openTextFile',
+      (...input: unknown[]) => Promise<{ ok: boolean; error?: { code: string } }>
+    >
+    const hostile: unknown[] = [
+      undefined,
+      null,
+      1,
+      {},
+      [],
+      'x'.repeat(10_000),
+      { __proto__: { url: 'https://example.com' } },
+      Number.NaN,
+    ]
     const all = hostile.flatMap((value) => [desktop.saveFile(value, value), desktop.openTextFile(value)])
     // A dialog would wait for a person; a valid title would open one.
     const results = await Promise.all(all)

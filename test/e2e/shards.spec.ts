@@ -20,7 +20,12 @@ async function createAndFill(page: Page): Promise<void> {
   await goTo(page, 'Transactions')
   await run(page)
   await expect(region(page, 'Run')).toContainText('Committed in', PATIENT)
-  await run(page, JSON.stringify({ write: Array.from({ length: 900 }, (_, at) => ({ kind: 'put', key: `user/${at}`, value: 'x'.repeat(64) })) }))
+  await run(
+    page,
+    JSON.stringify({
+      write: Array.from({ length: 900 }, (_, at) => ({ kind: 'put', key: `user/${at}`, value: 'x'.repeat(64) })),
+    }),
+  )
   await expect(region(page, 'Run')).toContainText('Committed in groups 1, 2, 3, all together.', PATIENT)
 }
 
@@ -41,13 +46,24 @@ async function grow(page: Page): Promise<void> {
 
 /** Kills two members of group 2, and starts them again with the button that the page offers. */
 async function breakAndMend(page: Page): Promise<void> {
-  const row = region(page, 'Groups').getByRole('row').filter({ has: page.getByRole('rowheader', { name: '2', exact: true }) })
-  const marks = await row.getByRole('img', { name: /^n\d: / }).evaluateAll((all) => all.map((each) => each.getAttribute('aria-label')?.slice(0, 2)))
+  const row = region(page, 'Groups')
+    .getByRole('row')
+    .filter({ has: page.getByRole('rowheader', { name: '2', exact: true }) })
+  const marks = await row
+    .getByRole('img', { name: /^n\d: / })
+    .evaluateAll((all) => all.map((each) => each.getAttribute('aria-label')?.slice(0, 2)))
   await goTo(page, 'Lab')
   await page.getByRole('radio', { name: 'Options' }).click()
-  for (const name of marks.slice(1)) await page.getByRole('row', { name: new RegExp(`^${name}`) }).getByRole('button', { name: 'Kill' }).click()
+  for (const name of marks.slice(1))
+    await page
+      .getByRole('row', { name: new RegExp(`^${name}`) })
+      .getByRole('button', { name: 'Kill' })
+      .click()
   await goTo(page, 'Shards')
-  await expect(sentence(page)).toHaveText(/^Writes go on for [23] of 4 groups\. Groups? [\d, ]+ \(\d+ of 1,024 slots\) ha(s|ve) lost (its|their) majority\.$/, PATIENT)
+  await expect(sentence(page)).toHaveText(
+    /^Writes go on for [23] of 4 groups\. Groups? [\d, ]+ \(\d+ of 1,024 slots\) ha(s|ve) lost (its|their) majority\.$/,
+    PATIENT,
+  )
   await expect(row).toContainText('1 short')
   await inBothThemes(page, 'shards-lost')
   expect((await accessibilityOf(page)).violations).toEqual([])
@@ -55,7 +71,9 @@ async function breakAndMend(page: Page): Promise<void> {
   await expect(sentence(page)).toHaveText(/^Writes go on\. Each of 4 groups can lose 1\./, PATIENT)
 }
 
-test('a store grows by a group, loses one for a while, commits over several, and turns a saga back', async ({ quorate }) => {
+test('a store grows by a group, loses one for a while, commits over several, and turns a saga back', async ({
+  quorate,
+}) => {
   test.setTimeout(300_000)
   const { page } = quorate
   page.setDefaultTimeout(PATIENT.timeout)

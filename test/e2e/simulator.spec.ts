@@ -9,14 +9,17 @@ const openSimulator = async (page: Page): Promise<void> => {
   await expect(page.getByRole('heading', { name: 'Simulator', level: 1 })).toBeVisible()
   await expect(clock(page)).toHaveText(/^0:00\.000/)
 }
-const clock = (page: Page) => page.getByRole('status', { name: 'Time', exact: true }).or(page.locator('output[aria-label="Time"]')).first()
+const clock = (page: Page) =>
+  page.getByRole('status', { name: 'Time', exact: true }).or(page.locator('output[aria-label="Time"]')).first()
 const timeMs = async (page: Page): Promise<number> => {
   const [, minutes, seconds, rest] = /^(\d+):(\d\d)\.(\d{3})/.exec(await clock(page).innerText()) ?? []
   return Number(minutes) * 60_000 + Number(seconds) * 1_000 + Number(rest)
 }
 /** The simulation has run to where the clock says. */
-const settled = (page: Page): Promise<void> => expect(clock(page)).toHaveAttribute('aria-busy', 'false', { timeout: 30_000 })
-const control = (page: Page, name: string) => page.getByRole('region', { name: 'Run', exact: true }).getByRole('button', { name, exact: true })
+const settled = (page: Page): Promise<void> =>
+  expect(clock(page)).toHaveAttribute('aria-busy', 'false', { timeout: 30_000 })
+const control = (page: Page, name: string) =>
+  page.getByRole('region', { name: 'Run', exact: true }).getByRole('button', { name, exact: true })
 const chooseSpeed = (page: Page, speed: string) => page.getByRole('radio', { name: speed, exact: true }).click()
 
 test('a run is played, stepped, scrubbed back and forked', async ({ quorate }) => {
@@ -58,7 +61,9 @@ test('a run is played, stepped, scrubbed back and forked', async ({ quorate }) =
   expect(quorate.complaints).toEqual([])
 })
 
-test('the keyboard alone plays, steps and scrubs the run, and leaves the time of real clusters alone', async ({ quorate }) => {
+test('the keyboard alone plays, steps and scrubs the run, and leaves the time of real clusters alone', async ({
+  quorate,
+}) => {
   const { page } = quorate
   await openSimulator(page)
   await expect(page.getByRole('slider', { name: 'Moment shown' })).toBeHidden()
@@ -99,7 +104,9 @@ test('one liar too many breaks PBFT, and the shortest run says how', async ({ qu
   await expect(broken.getByRole('listitem').first()).toBeVisible({ timeout: 120_000 })
   for (const theme of ['light', 'dark'] as const) {
     await chooseTheme(page, theme)
-    await page.evaluate(() => { location.hash = '#/simulator' })
+    await page.evaluate(() => {
+      location.hash = '#/simulator'
+    })
     await expect(broken.getByRole('listitem').first()).toBeVisible()
     await page.screenshot({ path: screenshotPath(`simulator-violation-${theme}-${transport}`) })
   }
@@ -111,7 +118,9 @@ test('all kinds run side by side, and a figure opens its run', async ({ quorate:
   test.slow()
   await openSimulator(page)
   await page.getByRole('tab', { name: 'Side by side' }).click()
-  await expect(page.getByRole('rowheader', { name: /seed 1$/ })).toHaveCount(PROTOCOL_NAMES.length, { timeout: 180_000 })
+  await expect(page.getByRole('rowheader', { name: /seed 1$/ })).toHaveCount(PROTOCOL_NAMES.length, {
+    timeout: 180_000,
+  })
   await page.getByRole('switch', { name: 'Locks and queues work' }).click()
   await expect(page.getByRole('rowheader', { name: /^Quorum/ })).toContainText('has no locks or queues')
   await expect(page.getByText(/The leader is killed\. Writes paused for .* s in Raft.*Quorum.* went on/)).toBeVisible()

@@ -1,4 +1,7 @@
-/** A real Patroni with its PostgreSQL servers and its etcd becomes one cluster in the window, gets a canary, and is failed over. */
+/**
+ * A real Patroni with its PostgreSQL servers and its etcd becomes one cluster in the window, gets a canary, and is
+ * failed over.
+ */
 import { readFileSync } from 'node:fs'
 import type { Page } from '@playwright/test'
 import { MONITOR, PatroniCluster, patroniInstalled } from '../integration/engines/support/patroni'
@@ -7,11 +10,16 @@ import { expect, test } from './support'
 import { accessibilityOf, goTo, inBothThemes, openCluster, sentence } from './support/story'
 
 /** The statements that the README tells users to paste. */
-const CANARY_GRANTS = readFileSync('src/main/console/engines/postgres/README.md', 'utf8').match(/^ {4}(CREATE|GRANT) .*quorate_canary.*$/gm) ?? []
+const CANARY_GRANTS =
+  readFileSync('src/main/console/engines/postgres/README.md', 'utf8').match(
+    /^ {4}(CREATE|GRANT) .*quorate_canary.*$/gm,
+  ) ?? []
 const PATIENT = { timeout: PATIENCE_MS }
 
 async function paste(page: Page, address: string): Promise<void> {
-  await page.evaluate(() => { location.hash = '#/attach' })
+  await page.evaluate(() => {
+    location.hash = '#/attach'
+  })
   await page.getByLabel('Paste what you have').fill(address)
   await expect(page.getByLabel('Endpoints')).toHaveValue(/127\.0\.0\.1/)
 }
@@ -68,17 +76,25 @@ test('a stack is one cluster, with one margin and one incident', async ({ quorat
     await picturesOf(page, 'healthy')
 
     await cluster.servers.kill(leader)
-    await expect(sentence(page)).toHaveText(new RegExp(`^Writes go on\\. (?!${leader}).* A test write was confirmed`), PATIENT)
+    await expect(sentence(page)).toHaveText(
+      new RegExp(`^Writes go on\\. (?!${leader}).* A test write was confirmed`),
+      PATIENT,
+    )
     await expect(page.locator('header').getByText(cluster.databaseOf(await cluster.leader()))).toBeVisible()
     await expect(page.getByRole('article').filter({ hasText: /took over/ })).toContainText(/missing|lost/, PATIENT)
     await picturesOf(page, 'failed-over')
 
     await cluster.store.kill('n1')
-    await expect(sentence(page)).toHaveText(/^Writes have stopped.* dcs, which this cluster depends on, takes no writes\./, PATIENT)
+    await expect(sentence(page)).toHaveText(
+      /^Writes have stopped.* dcs, which this cluster depends on, takes no writes\./,
+      PATIENT,
+    )
     await inBothThemes(page, 'stack-store-down')
     await openCluster(page, 'dcs')
     await expect(page.getByRole('article').filter({ hasText: 'shop' })).toHaveCount(1, PATIENT)
-    await page.evaluate(() => { location.hash = '#/' })
+    await page.evaluate(() => {
+      location.hash = '#/'
+    })
     await inBothThemes(page, 'stack-overview')
     expect(complaints).toEqual([])
   } finally {

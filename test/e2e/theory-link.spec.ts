@@ -9,13 +9,21 @@ test('a link opens its scenario in the window, and starts no cluster', async () 
     await expect(page.locator('footer')).toContainText('0 clusters')
     await page.keyboard.press('f')
     await expect.poll(() => page.evaluate(() => document.fullscreenElement !== null)).toBe(true)
-    await app.evaluate((electron) => electron.app.emit('second-instance', {}, ['quorate', '--lang=en', 'quorate://theory/../settings']))
+    await app.evaluate((electron) =>
+      electron.app.emit('second-instance', {}, ['quorate', '--lang=en', 'quorate://theory/../settings']),
+    )
     await expect(page.getByText('This version has no scenario “../settings”.')).toBeVisible()
-    await app.evaluate((electron) => electron.app.emit('open-url', { preventDefault: () => undefined }, 'quorate://theory/cap'))
+    await app.evaluate((electron) =>
+      electron.app.emit('open-url', { preventDefault: () => undefined }, 'quorate://theory/cap'),
+    )
     await expect(page.getByRole('heading', { level: 1 })).toContainText('CAP')
     // Electron has another TLS library than Node.
-    await app.evaluate((electron) => electron.app.emit('second-instance', {}, ['quorate', 'quorate://theory/quantum?half=breaks']))
-    await expect(page.getByText('Key shares of X25519MLKEM768: 1,216 and 1,120 bytes.')).toBeVisible({ timeout: 60_000 })
+    await app.evaluate((electron) =>
+      electron.app.emit('second-instance', {}, ['quorate', 'quorate://theory/quantum?half=breaks']),
+    )
+    await expect(page.getByText('Key shares of X25519MLKEM768: 1,216 and 1,120 bytes.')).toBeVisible({
+      timeout: 60_000,
+    })
   } finally {
     await run.close()
   }

@@ -8,16 +8,23 @@ const verdict = (page: Page) => page.getByRole('region', { name: /^(Verdict|结�
 const title = (page: Page) => page.getByRole('heading', { level: 1 })
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
 async function paste(page: Page, link: string): Promise<void> {
-  await page.getByRole('navigation').getByRole('link', { name: /^(Theory|理论)$/ }).click()
+  await page
+    .getByRole('navigation')
+    .getByRole('link', { name: /^(Theory|理论)$/ })
+    .click()
   await page.getByRole('searchbox').fill(link)
 }
 
-test('a student guesses, takes an assumption away, forks, and runs it on real processes', async ({ quorate: { page, complaints } }) => {
+test('a student guesses, takes an assumption away, forks, and runs it on real processes', async ({
+  quorate: { page, complaints },
+}) => {
   await page.getByRole('link', { name: 'Theory' }).click()
   await page.getByRole('searchbox').fill('read-your')
   await page.getByRole('link', { name: 'Read your writes' }).focus()
   await page.keyboard.press('r')
-  await expect(page.getByRole('listitem').filter({ hasText: 'Read your writes' })).toContainText(/holds\s*breaks as it must/)
+  await expect(page.getByRole('listitem').filter({ hasText: 'Read your writes' })).toContainText(
+    /holds\s*breaks as it must/,
+  )
   await page.keyboard.press('Enter')
   await button(page, 'It asks a leader').click()
   await expect(verdict(page)).toContainText(/It holds.*You guessed “It asks a leader”/)
@@ -29,7 +36,10 @@ test('a student guesses, takes an assumption away, forks, and runs it on real pr
   const saving = page.waitForEvent('download')
   await button(page, 'Save as a file').click()
   const file = await (await saving).path()
-  expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ scenario: 'read-your-writes', settings: { session: false } })
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({
+    scenario: 'read-your-writes',
+    settings: { session: false },
+  })
 
   await button(page, 'To the start').click()
   await expect(page.locator('main output')).toContainText('0:00.000')
@@ -66,7 +76,9 @@ test('a student forks a run with shards, and undoes the fork', async ({ quorate:
   expect(complaints).toEqual([])
 })
 
-test('bad links say so, a search is cancelled, and a chapter is presented, in Chinese and in the dark', async ({ quorate: { page, complaints } }) => {
+test('bad links say so, a search is cancelled, and a chapter is presented, in Chinese and in the dark', async ({
+  quorate: { page, complaints },
+}) => {
   await page.emulateMedia({ colorScheme: 'dark' })
   await chooseLanguage(page, 'zh-CN')
   await paste(page, 'quorate://theory/<img src=x>')

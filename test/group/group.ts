@@ -1,9 +1,17 @@
 /**
- * A group of members of any protocol, for tests: the real machines under the real driver, with disks and a network in memory. Nothing moves
- * unless the test moves it.
+ * A group of members of any protocol, for tests: the real machines under the real driver, with disks and a network in
+ * memory. Nothing moves unless the test moves it.
  */
 import { assert, present, seededRandom, utf8Decode, utf8Encode, type Random } from '../../src/core/base'
-import type { Control, ControlOutcome, MachineEvent, Protocol, ProtocolMachine, Reconfiguration, Timing } from '../../src/core/machine'
+import type {
+  Control,
+  ControlOutcome,
+  MachineEvent,
+  Protocol,
+  ProtocolMachine,
+  Reconfiguration,
+  Timing,
+} from '../../src/core/machine'
 import type { MemberClaim } from '../../src/core/observation'
 import type { StateMachine } from '../../src/core/statemachine'
 import { Driver, type DriverLimits, type ProposalOutcome, type ReadOutcome } from '../../src/runtime/driver'
@@ -25,7 +33,10 @@ export interface Packet {
 export type Loses = (packet: Packet) => boolean
 
 /** What a client is told. Replies are text. */
-export type Outcome = { readonly kind: 'applied' | 'answered'; readonly reply: string } | Exclude<ProposalOutcome | ReadOutcome, { readonly reply: Uint8Array }> | ControlOutcome
+export type Outcome =
+  | { readonly kind: 'applied' | 'answered'; readonly reply: string }
+  | Exclude<ProposalOutcome | ReadOutcome, { readonly reply: Uint8Array }>
+  | ControlOutcome
 
 export interface GroupOptions<Machine extends ProtocolMachine> {
   readonly protocol: (id: string) => Protocol<Machine>
@@ -92,11 +103,24 @@ export class GroupNode<Machine extends ProtocolMachine = ProtocolMachine> implem
     const { options, random } = this.#group
     this.state = new ListMachine()
     const opened = Driver.open<Machine>({
-      protocol: this.protocol, groupId: 'group', nodeId: id, members: this.#members, random, recovered: this.disk.records(), storage: this.disk,
+      protocol: this.protocol,
+      groupId: 'group',
+      nodeId: id,
+      members: this.#members,
+      random,
+      recovered: this.disk.records(),
+      storage: this.disk,
       timing: { tickMs: 10, electionTicks: 10, heartbeatTicks: 3, ...options.timing },
-      transport: { send: (to, bytes, kind = '') => { this.#group.send({ from: id, to, kind, bytes }) }, statistics: () => [] },
+      transport: {
+        send: (to, bytes, kind = '') => {
+          this.#group.send({ from: id, to, kind, bytes })
+        },
+        statistics: () => [],
+      },
       stateMachine: options.stateMachine?.(this) ?? this.state,
-      requestFlush: () => { this.isFlushDue = true },
+      requestFlush: () => {
+        this.isFlushDue = true
+      },
       onEvent: (event) => {
         this.events.push(event)
         options.onEvent?.(id, event)
@@ -191,12 +215,21 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
     this.options = options
     this.random = options.random ?? seededRandom(1)
     const founders = [
-      ...options.ids.map((id): MemberClaim => ({ ...claim(id, true), ...(options.witnesses?.includes(id) === true ? { witness: true } : {}) })),
+      ...options.ids.map((id): MemberClaim => ({
+        ...claim(id, true),
+        ...(options.witnesses?.includes(id) === true ? { witness: true } : {}),
+      })),
       ...(options.learners ?? []).map((id) => claim(id, false)),
     ]
     for (const { id } of founders) this.nodes.set(id, new GroupNode(this, id, founders))
-    const world = { nodes: this.all, wasProposed: (command: Uint8Array) => this.proposed.has(utf8Decode(command) ?? '') }
-    this.#checks = (options.invariants ?? []).map((invariant) => ({ name: invariant.name, check: invariant.begin(world) }))
+    const world = {
+      nodes: this.all,
+      wasProposed: (command: Uint8Array) => this.proposed.has(utf8Decode(command) ?? ''),
+    }
+    this.#checks = (options.invariants ?? []).map((invariant) => ({
+      name: invariant.name,
+      check: invariant.begin(world),
+    }))
   }
 
   /** Starts a node that is to be added: it knows some voters, and that it is none itself. */
@@ -260,7 +293,9 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
   /** Cuts every link between members of different sides, and heals the others. */
   partition(...sides: readonly (readonly string[])[]): void {
     this.heal()
-    for (const side of sides) for (const other of sides) if (side !== other) for (const one of side) for (const another of other) this.cutLink(one, another)
+    for (const side of sides)
+      for (const other of sides)
+        if (side !== other) for (const one of side) for (const another of other) this.cutLink(one, another)
   }
 
   heal(): void {
@@ -283,7 +318,8 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
       this.flush()
       for (const node of this.nodes.values()) if (!node.isDiskHeld) node.sync()
       this.flush()
-      const isMoving = ({ isUp, isFlushDue, isDiskHeld, disk }: GroupNode<Machine>): boolean => isUp && (isFlushDue || (!isDiskHeld && disk.pendingWrites > 0))
+      const isMoving = ({ isUp, isFlushDue, isDiskHeld, disk }: GroupNode<Machine>): boolean =>
+        isUp && (isFlushDue || (!isDiskHeld && disk.pendingWrites > 0))
       if (this.packets.length === 0 && !this.all.some(isMoving)) return
       this.deliverAll(loses)
     }
@@ -321,18 +357,24 @@ export class Group<Machine extends ProtocolMachine = ProtocolMachine> {
   propose(id: string, ...commands: string[]): number[] {
     const requests = commands.map((command) => {
       this.proposed.add(command)
-      return this.#ask((done) => { this.node(id).driver.propose(utf8Encode(command), done) })
+      return this.#ask((done) => {
+        this.node(id).driver.propose(utf8Encode(command), done)
+      })
     })
     if (this.options.isPrompt === true) this.settle()
     return requests
   }
 
   read(id: string): number {
-    return this.#ask((done) => { this.node(id).driver.read(new Uint8Array(0), done) })
+    return this.#ask((done) => {
+      this.node(id).driver.read(new Uint8Array(0), done)
+    })
   }
 
   control(id: string, control: Control): number {
-    const request = this.#ask((done) => { this.node(id).driver.control(control, done) })
+    const request = this.#ask((done) => {
+      this.node(id).driver.control(control, done)
+    })
     if (this.options.isPrompt === true) this.settle()
     return request
   }

@@ -7,8 +7,17 @@ import { Group } from './group'
 
 /** Small, so that windows fill, logs leave memory and snapshots have many chunks. */
 export const SMALL: MachineLimits = {
-  commandBytesMax: 4096, readsWaitingMax: 1000, appendBytesMax: 400, inflightMessagesMax: 4, inflightBytesMax: 2000, uncommittedBytesMax: 20_000,
-  logWindowBytesMax: 800, applyBytesMax: 600, trailingEntriesMax: 5, snapshotChunkBytes: 16, snapshotBytesMax: 1_000_000,
+  commandBytesMax: 4096,
+  readsWaitingMax: 1000,
+  appendBytesMax: 400,
+  inflightMessagesMax: 4,
+  inflightBytesMax: 2000,
+  uncommittedBytesMax: 20_000,
+  logWindowBytesMax: 800,
+  applyBytesMax: 600,
+  trailingEntriesMax: 5,
+  snapshotChunkBytes: 16,
+  snapshotBytesMax: 1_000_000,
 }
 
 export interface PaxosGroupOptions {
@@ -22,15 +31,26 @@ export interface PaxosGroupOptions {
 export type PaxosGroup = Group<PaxosMachine>
 
 export const paxosGroup = ({ ids, learners = [], seed = 1, options, limits }: PaxosGroupOptions): PaxosGroup =>
-  new Group({ ids, learners, protocol: () => paxosOf(options), random: seededRandom(seed), limits: { ...SMALL, ...limits } })
+  new Group({
+    ids,
+    learners,
+    protocol: () => paxosOf(options),
+    random: seededRandom(seed),
+    limits: { ...SMALL, ...limits },
+  })
 
 export const ABC = ['a', 'b', 'c']
 
 /** A group of three that has elected a leader. */
-export function led(options: Omit<PaxosGroupOptions, 'ids'> = {}): { readonly group: PaxosGroup; readonly leader: string; readonly others: [string, string] } {
+export function led(options: Omit<PaxosGroupOptions, 'ids'> = {}): {
+  readonly group: PaxosGroup
+  readonly leader: string
+  readonly others: [string, string]
+} {
   const group = paxosGroup({ ids: ABC, ...options })
   const leader = group.elect()
   return { group, leader, others: ABC.filter((id) => id !== leader) as [string, string] }
 }
 
-export const paxosOf = (options: Partial<PaxosOptions> = {}): ReturnType<typeof paxosProtocol> => paxosProtocol({ alpha: 8, isWatched: true, ...options })
+export const paxosOf = (options: Partial<PaxosOptions> = {}): ReturnType<typeof paxosProtocol> =>
+  paxosProtocol({ alpha: 8, isWatched: true, ...options })

@@ -1,7 +1,14 @@
 /** PBFT groups for tests, some of whose replicas may lie. Every invariant is asked at every step. */
 import { seededRandom, utf8Encode } from '../../src/core/base'
 import type { Protocol, Signer } from '../../src/core/machine'
-import { liarProtocol, pbftProtocol, type Behaviour, type LiarMachine, type PbftMachine, type PbftOptions } from '../../src/core/pbft'
+import {
+  liarProtocol,
+  pbftProtocol,
+  type Behaviour,
+  type LiarMachine,
+  type PbftMachine,
+  type PbftOptions,
+} from '../../src/core/pbft'
 import { Revocable } from '../../src/core/statemachine'
 import type { DriverLimits, OnTentative, ProposalOutcome } from '../../src/runtime/driver'
 import { PBFT_INVARIANTS } from '../../src/sim/invariants/pbft'
@@ -31,16 +38,32 @@ export class PbftGroup extends Group<PbftMachine> {
     const random = seededRandom(seed)
     const keys = new SimulatedKeys(seed)
     const lying = new Map<string, LiarMachine>()
-    const begin = (id: string) => (liar: LiarMachine): void => {
-      liar.behave(lying.get(id)?.behaviour ?? 'honest')
-      lying.set(id, liar)
-    }
+    const begin =
+      (id: string) =>
+      (liar: LiarMachine): void => {
+        liar.behave(lying.get(id)?.behaviour ?? 'honest')
+        lying.set(id, liar)
+      }
     const protocolOf = (id: string, isRefill: boolean): Protocol<PbftMachine> => {
-      const all = { signer: signers?.get(id) ?? keys.signerOf(id), isWatched: true, checkpointInterval: 4, windowSize: 8, pipelineMax: 3, ...options, isRefill }
-      return liars.includes(id) ? liarProtocol(all, { random, begin: begin(id) }) as unknown as Protocol<PbftMachine> : pbftProtocol(all)
+      const all = {
+        signer: signers?.get(id) ?? keys.signerOf(id),
+        isWatched: true,
+        checkpointInterval: 4,
+        windowSize: 8,
+        pipelineMax: 3,
+        ...options,
+        isRefill,
+      }
+      return liars.includes(id)
+        ? (liarProtocol(all, { random, begin: begin(id) }) as unknown as Protocol<PbftMachine>)
+        : pbftProtocol(all)
     }
     super({
-      ids: Array.from({ length: replicas }, (_, i) => `n${i}`), liars, random, protocol: (id) => protocolOf(id, false), invariants: PBFT_INVARIANTS,
+      ids: Array.from({ length: replicas }, (_, i) => `n${i}`),
+      liars,
+      random,
+      protocol: (id) => protocolOf(id, false),
+      invariants: PBFT_INVARIANTS,
       limits: { snapshotChunkBytes: 64, trailingEntriesMax: seed % 2 === 0 ? 0 : 4, snapshotExpansion: 0, ...limits },
       stateMachine: (node) => {
         node.state = new ListMachine(true)
@@ -61,14 +84,27 @@ export class PbftGroup extends Group<PbftMachine> {
   }
 
   /** A client that sends the same bytes to several replicas. */
-  request(command: string, at: readonly string[], done?: (id: string, outcome: ProposalOutcome) => void, onTentative?: (id: string, ...told: Parameters<OnTentative>) => void): void {
+  request(
+    command: string,
+    at: readonly string[],
+    done?: (id: string, outcome: ProposalOutcome) => void,
+    onTentative?: (id: string, ...told: Parameters<OnTentative>) => void,
+  ): void {
     this.proposed.add(command)
     for (const id of at) {
-      if (this.node(id).isUp) this.node(id).driver.propose(utf8Encode(command), (outcome) => done?.(id, outcome), (...told) => onTentative?.(id, ...told))
+      if (this.node(id).isUp)
+        this.node(id).driver.propose(
+          utf8Encode(command),
+          (outcome) => done?.(id, outcome),
+          (...told) => onTentative?.(id, ...told),
+        )
     }
   }
 
-  /** Nothing is left on the disk of a replica, and it comes back under the same name and key. `isTold` false: as if it were new. */
+  /**
+   * Nothing is left on the disk of a replica, and it comes back under the same name and key. `isTold` false: as if it
+   * were new.
+   */
   refill(id: string, isTold = true): void {
     const node = this.node(id)
     node.crash()

@@ -1,17 +1,46 @@
-/** Raft groups for tests. Snapshots are taken when the test says so, and what is asked of the group is carried out at once. */
+/**
+ * Raft groups for tests. Snapshots are taken when the test says so, and what is asked of the group is carried out at
+ * once.
+ */
 import { seededRandom } from '../../src/core/base'
 import { raftProtocol, type RaftMachine, type RaftOptions } from '../../src/core/raft'
 import { Group } from './group'
 
 /** Small, so that windows fill, logs leave memory and snapshots have many chunks. */
 const LIMITS = {
-  commandBytesMax: 1000, readsWaitingMax: 100, appendBytesMax: 200, inflightMessagesMax: 4, inflightBytesMax: 2000, uncommittedBytesMax: 4000,
-  logWindowBytesMax: 200, applyBytesMax: 1000, trailingEntriesMax: 2, snapshotChunkBytes: 8, snapshotBytesMax: 10_000,
+  commandBytesMax: 1000,
+  readsWaitingMax: 100,
+  appendBytesMax: 200,
+  inflightMessagesMax: 4,
+  inflightBytesMax: 2000,
+  uncommittedBytesMax: 4000,
+  logWindowBytesMax: 200,
+  applyBytesMax: 1000,
+  trailingEntriesMax: 2,
+  snapshotChunkBytes: 8,
+  snapshotBytesMax: 10_000,
 }
 
 export type RaftGroup = Group<RaftMachine>
 
-export const raftGroup = (ids: readonly string[], options: Partial<RaftOptions> = {}, seed = 1, witnesses: readonly string[] = []): RaftGroup =>
-  new Group({ ids, witnesses, protocol: () => raftProtocol(options), random: seededRandom(seed), timing: { heartbeatTicks: 2 }, limits: LIMITS, isPrompt: true })
+export const raftGroup = (
+  ids: readonly string[],
+  options: Partial<RaftOptions> = {},
+  seed = 1,
+  witnesses: readonly string[] = [],
+): RaftGroup =>
+  new Group({
+    ids,
+    witnesses,
+    protocol: () => raftProtocol(options),
+    random: seededRandom(seed),
+    timing: { heartbeatTicks: 2 },
+    limits: LIMITS,
+    isPrompt: true,
+  })
 
-export const votersAt = (group: RaftGroup, id: string): string[] => group.node(id).machine.members.filter(({ voter }) => voter).map((member) => member.id)
+export const votersAt = (group: RaftGroup, id: string): string[] =>
+  group
+    .node(id)
+    .machine.members.filter(({ voter }) => voter)
+    .map((member) => member.id)

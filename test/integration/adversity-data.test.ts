@@ -1,5 +1,19 @@
-/** What the world does to the console's own data and to its ways out: the database, the folder, the endpoints it is given. */
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+/**
+ * What the world does to the console's own data and to its ways out: the database, the folder, the endpoints it is
+ * given.
+ */
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import path from 'node:path'
 import * as v from 'valibot'
 import { describe, expect, it } from 'vitest'
@@ -16,28 +30,33 @@ import { until } from './support/until'
 
 const HISTORY_TROUBLE = 'notice.history.not-writable'
 
-const noticeKeys = async (client: ConsoleClient): Promise<string[]> => value(await client.call('system.status', {})).notices.map((each) => each.sentence.key)
-const eventKeys = async (client: ConsoleClient): Promise<string[]> => (await eventsOf(client)).map((event) => event.sentence.key)
+const noticeKeys = async (client: ConsoleClient): Promise<string[]> =>
+  value(await client.call('system.status', {})).notices.map((each) => each.sentence.key)
+const eventKeys = async (client: ConsoleClient): Promise<string[]> =>
+  (await eventsOf(client)).map((event) => event.sentence.key)
 
 describe('the database', () => {
-  it.skipIf(process.getuid?.() === 0 || process.platform === 'win32')('that may not be read is told, and is there again with its content when it may', async () => {
-    const folder = temporaryFolder()
-    const file = path.join(folder, 'history.db')
-    const link = `${file}.real`
-    const first = await startConsole(folder)
-    await first.service.stop()
-    // Its own file the console makes readable again, so the way to it is closed instead.
-    mkdirSync(link)
-    renameSync(file, path.join(link, 'history.db'))
-    symlinkSync(path.join(link, 'history.db'), file)
-    chmodSync(link, 0)
-    const { client } = await startConsole(folder)
-    expect(await noticeKeys(client)).toEqual([HISTORY_TROUBLE])
-    expect(value(await client.call('clusters.list', {}))).toEqual([])
-    chmodSync(link, 0o700)
-    await until('the notice to go', 30_000, async () => (await noticeKeys(client)).length === 0)
-    expect((await eventKeys(client)).filter((key) => key === 'event.console-started')).toHaveLength(2)
-  })
+  it.skipIf(process.getuid?.() === 0 || process.platform === 'win32')(
+    'that may not be read is told, and is there again with its content when it may',
+    async () => {
+      const folder = temporaryFolder()
+      const file = path.join(folder, 'history.db')
+      const link = `${file}.real`
+      const first = await startConsole(folder)
+      await first.service.stop()
+      // Its own file the console makes readable again, so the way to it is closed instead.
+      mkdirSync(link)
+      renameSync(file, path.join(link, 'history.db'))
+      symlinkSync(path.join(link, 'history.db'), file)
+      chmodSync(link, 0)
+      const { client } = await startConsole(folder)
+      expect(await noticeKeys(client)).toEqual([HISTORY_TROUBLE])
+      expect(value(await client.call('clusters.list', {}))).toEqual([])
+      chmodSync(link, 0o700)
+      await until('the notice to go', 30_000, async () => (await noticeKeys(client)).length === 0)
+      expect((await eventKeys(client)).filter((key) => key === 'event.console-started')).toHaveLength(2)
+    },
+  )
 
   it('deleted while it is written: it is begun anew and nothing recorded from then on is lost', async () => {
     const folder = temporaryFolder()
@@ -70,14 +89,19 @@ describe.skipIf(!mayMount())('a data folder on a full disk', () => {
     expect(renamed).toMatchObject({ ok: false, error: { hint: 'Free some space and try again.' } })
     if (!renamed.ok) expect(renamed.error.message).toContain('is full')
     expect(value(await client.call('clusters.list', {}))).toMatchObject([{ name: 'Before' }])
-    expect(await client.call('sandbox.create', { name: 'No room', nodes: 3 })).toMatchObject({ error: { code: 'no-space' } })
+    expect(await client.call('sandbox.create', { name: 'No room', nodes: 3 })).toMatchObject({
+      error: { code: 'no-space' },
+    })
     expect(await client.call('system.setSettings', { theme: 'dark' })).toMatchObject({ ok: false })
     await until('the notice', 30_000, async () => (await noticeKeys(client)).includes('notice.history.disk-full'))
     expect((await stateOf(client, clusterId)).phase).toBe('stopped')
     const [rule] = value(await client.call('health.rules', {}))
     if (!rule) throw new Error('there are no rules')
     const change = { ...rule, enabled: false, limit: rule.limit?.value ?? null }
-    expect(await client.call('health.setRule', change)).toMatchObject({ ok: false, error: { hint: 'Free some space and try again.' } })
+    expect(await client.call('health.setRule', change)).toMatchObject({
+      ok: false,
+      error: { hint: 'Free some space and try again.' },
+    })
     expect(value(await client.call('health.rules', {}))[0]).toEqual(rule)
     free()
     await until('the notice to go', 30_000, async () => (await noticeKeys(client)).length === 0)
@@ -116,12 +140,18 @@ describe.skipIf(!mayMount() || !etcdInstalled())('attaching on a full disk', () 
     try {
       const target: Target = { endpoints: etcd.endpoints, tls: null, auth: null }
       const freeFirst = fillDisk(folder, 0)
-      expect(await client.call('engines.attach', { name: 'Orders', target })).toMatchObject({ ok: false, error: { code: 'internal', hint: 'Free some space and try again.' } })
+      expect(await client.call('engines.attach', { name: 'Orders', target })).toMatchObject({
+        ok: false,
+        error: { code: 'internal', hint: 'Free some space and try again.' },
+      })
       expect(value(await client.call('clusters.list', {}))).toEqual([])
       freeFirst()
       const { id: clusterId } = value(await client.call('engines.attach', { name: 'Orders', target }))
       const freeSecond = fillDisk(folder, 0)
-      expect(await client.call('engines.detach', { clusterId })).toMatchObject({ ok: false, error: { hint: 'Free some space and try again.' } })
+      expect(await client.call('engines.detach', { clusterId })).toMatchObject({
+        ok: false,
+        error: { hint: 'Free some space and try again.' },
+      })
       expect(value(await client.call('clusters.list', {}))).toMatchObject([{ id: clusterId }])
       freeSecond()
       value(await client.call('engines.detach', { clusterId }))
@@ -168,12 +198,27 @@ describe.skipIf(!etcdInstalled())('an endpoint that is wrong', () => {
     const etcd = await EtcdTestCluster.start({ members: 1, tls: files, clientCertificates: true })
     try {
       const read = (file: string): string => readFileSync(file, 'utf8')
-      const right: Target = { endpoints: etcd.endpoints, tls: { ca: read(files.ca), certificate: read(files.clientCertificate), key: read(files.clientKey), serverName: null }, auth: null }
+      const right: Target = {
+        endpoints: etcd.endpoints,
+        tls: {
+          ca: read(files.ca),
+          certificate: read(files.clientCertificate),
+          key: read(files.clientKey),
+          serverName: null,
+        },
+        auth: null,
+      }
       const [nowhere = 0] = await freePorts(1)
       const cases: readonly (readonly [string, Target])[] = [
         ['unreachable', { ...right, endpoints: [`127.0.0.1:${nowhere}`] }],
         ['certificate-rejected', { ...right, tls: right.tls && { ...right.tls, ca: read(other.ca) } }],
-        ['certificate-rejected', { ...right, tls: right.tls && { ...right.tls, certificate: read(other.clientCertificate), key: read(other.clientKey) } }],
+        [
+          'certificate-rejected',
+          {
+            ...right,
+            tls: right.tls && { ...right.tls, certificate: read(other.clientCertificate), key: read(other.clientKey) },
+          },
+        ],
         ['bad-certificate', { ...right, tls: right.tls && { ...right.tls, key: read(other.clientKey) } }],
       ]
       for (const [code, target] of cases) {
@@ -182,11 +227,15 @@ describe.skipIf(!etcdInstalled())('an endpoint that is wrong', () => {
         if (!refused.ok) expect(`${refused.error.message} ${refused.error.hint ?? ''}`.length).toBeGreaterThan(40)
       }
       expect(value(await client.call('clusters.list', {}))).toEqual([])
-      expect(existsSync(path.join(folder, 'clusters.json')) ? readFileSync(path.join(folder, 'clusters.json'), 'utf8') : '').not.toContain('Orders')
+      expect(
+        existsSync(path.join(folder, 'clusters.json')) ? readFileSync(path.join(folder, 'clusters.json'), 'utf8') : '',
+      ).not.toContain('Orders')
       const { id: clusterId } = value(await client.call('engines.attach', { name: 'Orders', target: right }))
       await untilState(client, clusterId, 'quorate')
       const secret = read(files.clientKey).split('\n')[1] ?? ''
-      for (const name of readdirSync(folder)) if (statSync(path.join(folder, name)).isFile()) expect(readFileSync(path.join(folder, name)).includes(secret), name).toBe(false)
+      for (const name of readdirSync(folder))
+        if (statSync(path.join(folder, name)).isFile())
+          expect(readFileSync(path.join(folder, name)).includes(secret), name).toBe(false)
       expect(logged.join('\n')).not.toContain(secret)
       const renewing = client.call('engines.authenticate', { clusterId, target: right })
       value(await client.call('engines.detach', { clusterId }))

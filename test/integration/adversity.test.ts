@@ -1,4 +1,6 @@
-/** What the world does to local clusters: full disks, taken ports, folders of others. Seen through a running console. */
+/**
+ * What the world does to local clusters: full disks, taken ports, folders of others. Seen through a running console.
+ */
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import path from 'node:path'
@@ -22,14 +24,19 @@ const noticesOf = async (client: ConsoleClient) => value(await client.call('syst
 
 async function storeOf(client: ConsoleClient, clusterId: string): Promise<Client> {
   const { nodes, credentialsFile } = await stateOf(client, clusterId)
-  const store = createClient({ credentials: credentialsIn(credentialsFile), members: nodes.map(({ nodeId, port }) => ({ nodeId, host: '127.0.0.1', port })) })
+  const store = createClient({
+    credentials: credentialsIn(credentialsFile),
+    members: nodes.map(({ nodeId, port }) => ({ nodeId, host: '127.0.0.1', port })),
+  })
   onTestFinished(() => store.close())
   return store
 }
 
 async function put(store: Client, key: string, text: string): Promise<void> {
   const session = value(await store.openSession(TIMEOUT_MS))
-  expect(await write(session, { kind: 'put', key, value: utf8Encode(text) }, performance.now() + TIMEOUT_MS)).toEqual({ kind: 'done' })
+  expect(await write(session, { kind: 'put', key, value: utf8Encode(text) }, performance.now() + TIMEOUT_MS)).toEqual({
+    kind: 'done',
+  })
 }
 
 async function get(store: Client, key: string): Promise<string | null> {
@@ -38,16 +45,25 @@ async function get(store: Client, key: string): Promise<string | null> {
 }
 
 async function listenOn(port: number): Promise<Server> {
-  const server = createServer((socket) => { socket.destroy() })
+  const server = createServer((socket) => {
+    socket.destroy()
+  })
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
     server.listen(port, '127.0.0.1', resolve)
   })
-  onTestFinished(() => { server.close() })
+  onTestFinished(() => {
+    server.close()
+  })
   return server
 }
 
-const closed = (server: Server): Promise<void> => new Promise((resolve) => { server.close(() => { resolve() }) })
+const closed = (server: Server): Promise<void> =>
+  new Promise((resolve) => {
+    server.close(() => {
+      resolve()
+    })
+  })
 
 describe.skipIf(!mayMount())('a node whose disk is full', () => {
   it('stops and says so; an alert fires, the others go on, nothing acknowledged is lost, and with space it comes back', async () => {
@@ -59,7 +75,9 @@ describe.skipIf(!mayMount())('a node whose disk is full', () => {
     renameSync(directory, `${directory}.moved`)
     mkdirSync(directory)
     const disk = mountSmallDisk(directory, '17m')
-    onTestFinished(async () => { await client.call('sandbox.stop', { clusterId }) })
+    onTestFinished(async () => {
+      await client.call('sandbox.stop', { clusterId })
+    })
     cpSync(`${directory}.moved`, directory, { recursive: true })
     rmSync(`${directory}.moved`, { recursive: true })
     value(await client.call('sandbox.start', { clusterId }))
@@ -71,7 +89,11 @@ describe.skipIf(!mayMount())('a node whose disk is full', () => {
     const nodeTwo = async () => (await stateOf(client, clusterId)).nodes[1]
     for (let i = 0; i < 400 && (await nodeTwo())?.state === 'running'; i += 1) {
       const [key, text] = [`big${i % 7}`, `${i} ${padding}`]
-      const outcome = await write(session, { kind: 'put', key, value: utf8Encode(text) }, performance.now() + TIMEOUT_MS)
+      const outcome = await write(
+        session,
+        { kind: 'put', key, value: utf8Encode(text) },
+        performance.now() + TIMEOUT_MS,
+      )
       if (outcome.kind === 'done') acknowledged.set(key, text)
       else acknowledged.delete(key)
     }
@@ -83,18 +105,33 @@ describe.skipIf(!mayMount())('a node whose disk is full', () => {
     await untilState(client, clusterId, 'at-risk')
     expect(statesOf(await stateOf(client, clusterId))).toEqual(['running', 'failed', 'running'])
     const alert = await until('the alert to fire', 30_000, async () =>
-      value(await client.call('health.list', { clusterId, resolvedSinceMs: null, limit: 100 })).find((each) => each.code === 'node-failed' && each.phase === 'firing'))
+      value(await client.call('health.list', { clusterId, resolvedSinceMs: null, limit: 100 })).find(
+        (each) => each.code === 'node-failed' && each.phase === 'firing',
+      ),
+    )
     expect(alert).toMatchObject({ nodeId: 'n2' })
-    expect((await eventsOf(client, { clusterId })).some((event) => event.nodeId === 'n2' && JSON.stringify(event.sentence.parameters).includes('no space left'))).toBe(true)
+    expect(
+      (await eventsOf(client, { clusterId })).some(
+        (event) => event.nodeId === 'n2' && JSON.stringify(event.sentence.parameters).includes('no space left'),
+      ),
+    ).toBe(true)
     expect(acknowledged.size).toBeGreaterThan(0)
-    for (const [key, text] of acknowledged) expect(await get(store, key) === text, key).toBe(true)
+    for (const [key, text] of acknowledged) expect((await get(store, key)) === text, key).toBe(true)
     // Still no space: it says so again rather than run.
-    expect(await client.call('sandbox.node', { clusterId, nodeId: 'n2', action: 'start' })).toSatisfy((result: { ok: boolean; error?: { code: string } }) => result.ok || result.error?.code === 'no-space')
+    expect(await client.call('sandbox.node', { clusterId, nodeId: 'n2', action: 'start' })).toSatisfy(
+      (result: { ok: boolean; error?: { code: string } }) => result.ok || result.error?.code === 'no-space',
+    )
     disk.resize('200m')
-    await until('the node to run again', 30_000, async () => (await client.call('sandbox.node', { clusterId, nodeId: 'n2', action: 'start' })).ok && (await nodeTwo())?.state === 'running')
+    await until(
+      'the node to run again',
+      30_000,
+      async () =>
+        (await client.call('sandbox.node', { clusterId, nodeId: 'n2', action: 'start' })).ok &&
+        (await nodeTwo())?.state === 'running',
+    )
     await untilState(client, clusterId, 'quorate')
     await put(store, 'after', 'there is space')
-    for (const [key, text] of acknowledged) expect(await get(store, key) === text, key).toBe(true)
+    for (const [key, text] of acknowledged) expect((await get(store, key)) === text, key).toBe(true)
   })
 })
 
@@ -136,9 +173,13 @@ describe('a port that somebody else has by now', () => {
     })
     expect(statesOf(state)).toEqual(['failed', 'running', 'running'])
     expect(state.nodes[0]?.reason).toContain(`Port ${port} on 127.0.0.1 is in use by process ${process.pid}`)
-    const notice = await until('the notice', 30_000, async () => (await noticesOf(client)).find((each) => each.sentence.key === 'notice.sandbox-not-started'))
+    const notice = await until('the notice', 30_000, async () =>
+      (await noticesOf(client)).find((each) => each.sentence.key === 'notice.sandbox-not-started'),
+    )
     expect(notice.sentence.parameters).toMatchObject({ cluster: 'Ports', reason: state.nodes[0]?.reason })
-    expect(await client.call('sandbox.node', { clusterId, nodeId: 'n1', action: 'start' })).toMatchObject({ error: { code: 'port-in-use' } })
+    expect(await client.call('sandbox.node', { clusterId, nodeId: 'n1', action: 'start' })).toMatchObject({
+      error: { code: 'port-in-use' },
+    })
     await closed(thief)
     value(await client.call('sandbox.node', { clusterId, nodeId: 'n1', action: 'start' }))
     await untilState(client, clusterId, 'quorate')
@@ -164,7 +205,10 @@ describe('the folder of another cluster', () => {
       renameSync(`${directoryOf(left)}.swap`, directoryOf(right))
     }
     swap()
-    for (const [id, other] of [[left, right], [right, left]] as const) {
+    for (const [id, other] of [
+      [left, right],
+      [right, left],
+    ] as const) {
       const refused = await client.call('sandbox.start', { clusterId: id })
       expect(refused).toMatchObject({ ok: false, error: { code: 'wrong-folder' } })
       if (refused.ok) throw new Error('it started')
@@ -196,7 +240,10 @@ describe('what is remembered of a cluster', () => {
     writeFileSync(file, sound.subarray(0, 40))
     const second = await startConsole(folder)
     const notice = (await noticesOf(second.client)).find((each) => each.sentence.key === 'notice.sandbox-unreadable')
-    expect(notice?.sentence.parameters).toMatchObject({ directory: path.dirname(file), reason: expect.stringContaining('it is not JSON') as string })
+    expect(notice?.sentence.parameters).toMatchObject({
+      directory: path.dirname(file),
+      reason: expect.stringContaining('it is not JSON') as string,
+    })
     await untilState(second.client, other, 'quorate')
     // A window that shows it gets answers, not silence.
     expect(await second.client.call('clusters.view', { clusterId })).toMatchObject({ ok: true })
@@ -206,7 +253,10 @@ describe('what is remembered of a cluster', () => {
     await second.service.stop()
     writeFileSync(file, sound)
     const { client } = await startConsole(folder)
-    expect(value(await client.call('clusters.list', {})).find((each) => each.id === clusterId)).toMatchObject({ name: 'Renamed', critical: true })
+    expect(value(await client.call('clusters.list', {})).find((each) => each.id === clusterId)).toMatchObject({
+      name: 'Renamed',
+      critical: true,
+    })
     await untilState(client, clusterId, 'quorate')
     expect(await get(await storeOf(client, clusterId), 'kept')).toBe('yes')
   })

@@ -46,7 +46,10 @@ describe('quorate', () => {
     const { code, stdout, stderr } = await run('observe', `etcd://127.0.0.1:${String(port)}`, '--json', ...PATIENT)
     expect(code).toBe(3)
     expect(stderr).toContain('refuses connections')
-    expect(parse(stdout)).toMatchObject({ version: 1, nodes: [{ reachability: 'refused', rttMs: { unknown: 'unreachable' } }] })
+    expect(parse(stdout)).toMatchObject({
+      version: 1,
+      nodes: [{ reachability: 'refused', rttMs: { unknown: 'unreachable' } }],
+    })
   })
 
   test('no console on a data directory', async () => {
@@ -64,8 +67,12 @@ describe('quorate', () => {
 
 describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
   let etcd: EtcdTestCluster
-  beforeAll(async () => { etcd = await EtcdTestCluster.start({ isCalm: true }) })
-  afterAll(async () => { await etcd.close() })
+  beforeAll(async () => {
+    etcd = await EtcdTestCluster.start({ isCalm: true })
+  })
+  afterAll(async () => {
+    await etcd.close()
+  })
 
   test('--json tells every member and the summary', async () => {
     const { code, stdout, stderr } = await run('observe', `etcd://${etcd.endpoints.join(',')}`, '--json', ...PATIENT)
@@ -82,25 +89,41 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
       expect(node.groups[0]).toMatchObject({ leaderId: leader?.id, fence: { kind: 'raft-term' } })
       // 64-bit numbers are text.
       expect(node.groups[0]?.fence.value).toMatch(/^\d+$/)
-      expect(node.groups[0]?.log['committed']).toMatchObject({ unit: 'entries', value: expect.stringMatching(/^\d+$/) as unknown })
+      expect(node.groups[0]?.log['committed']).toMatchObject({
+        unit: 'entries',
+        value: expect.stringMatching(/^\d+$/) as unknown,
+      })
       expect(node.groups[0]?.log['firstAvailable']).toEqual({ unknown: 'not-reported' })
       expect(node.storage['usedBytes']).toMatch(/^\d+$/)
     }
     expect(leader?.groups[0]?.peers).toHaveLength(2)
-    expect(told.summary).toMatchObject({ state: 'quorate', leaderId: leader?.id, quorumMargin: { voters: 3, canLose: 1 }, disagreements: [] })
+    expect(told.summary).toMatchObject({
+      state: 'quorate',
+      leaderId: leader?.id,
+      quorumMargin: { voters: 3, canLose: 1 },
+      disagreements: [],
+    })
   })
 
   test('one endpoint is enough, and people get a table', async () => {
     const { code, stdout } = await run('observe', `etcd://${etcd.endpoints[0] ?? ''}`, ...PATIENT)
     expect(code).toBe(0)
-    for (const words of ['n1', 'n2', 'n3', 'ROLE', 'leader', 'Writes go on.', '3 of 3 voters agree', 'entries behind']) expect(stdout).toContain(words)
+    for (const words of ['n1', 'n2', 'n3', 'ROLE', 'leader', 'Writes go on.', '3 of 3 voters agree', 'entries behind'])
+      expect(stdout).toContain(words)
   })
 
   test('a member down is at risk; two down is no quorum', async () => {
     const target = `etcd://${etcd.endpoints.join(',')}`
-    const [lines, documents] = [quorate(['observe', target, '--watch', ...PATIENT]), quorate(['observe', target, '--watch', ...PATIENT, '--json'])]
+    const [lines, documents] = [
+      quorate(['observe', target, '--watch', ...PATIENT]),
+      quorate(['observe', target, '--watch', ...PATIENT, '--json']),
+    ]
     onTestFinished(() => [lines, documents].forEach(({ child }) => child.kill()))
-    await until('both watch', 30_000, () => lines.told.stdout.includes('3 of 3') && documents.told.stdout.includes('3 of 3'))
+    await until(
+      'both watch',
+      30_000,
+      () => lines.told.stdout.includes('3 of 3') && documents.told.stdout.includes('3 of 3'),
+    )
     await etcd.kill('n1')
     const risky = await until('the two that are left agree', 60_000, async () => {
       const ended = await run('observe', target, '--json', ...PATIENT)
@@ -114,11 +137,22 @@ describe.skipIf(!etcdInstalled())('quorate observe etcd://', () => {
     })
     expect(lost.summary.state).toBe('no-quorum')
     expect(lost.nodes.filter((node) => node.reachability === 'refused')).toHaveLength(2)
-    await until('both have told it', 60_000, () => [lines, documents].every(({ told }) => told.stdout.includes('1 of 3 voters answers')))
+    await until('both have told it', 60_000, () =>
+      [lines, documents].every(({ told }) => told.stdout.includes('1 of 3 voters answers')),
+    )
     for (const { child } of [lines, documents]) child.kill('SIGINT')
-    expect(await Promise.all([lines.ended, documents.ended])).toMatchObject([{ code: 0, stderr: '' }, { code: 0, stderr: '' }])
+    expect(await Promise.all([lines.ended, documents.ended])).toMatchObject([
+      { code: 0, stderr: '' },
+      { code: 0, stderr: '' },
+    ])
     expect(lines.told.stdout).toMatch(/^\d\d:\d\d:\d\d Writes go on\. n\d leads \(term.*\n\S+ Writes have stopped/s)
-    expect(documents.told.stdout.trim().split('\n').map((line) => parse(line).summary.state).at(-1)).toBe('no-quorum')
+    expect(
+      documents.told.stdout
+        .trim()
+        .split('\n')
+        .map((line) => parse(line).summary.state)
+        .at(-1),
+    ).toBe('no-quorum')
   })
 
   test('a certificate where none is expected', async () => {
@@ -134,8 +168,12 @@ describe('quorate cluster', () => {
     const at = ['--data', data]
     const console = quorate(['sandbox', 'up', '--name', 'demo', '--nodes', '3', ...at])
     try {
-      await until('the cluster is up', 30_000,
-        () => console.told.stdout.includes('Runs until Ctrl-C') || (console.child.exitCode !== null && console.told.stderr))
+      await until(
+        'the cluster is up',
+        30_000,
+        () =>
+          console.told.stdout.includes('Runs until Ctrl-C') || (console.child.exitCode !== null && console.told.stderr),
+      )
       const quorate = await until('it is quorate', 30_000, async () => {
         const ended = await run('observe', 'demo', '--json', ...at)
         return ended.code === 0 ? parse(ended.stdout) : undefined
@@ -151,18 +189,35 @@ describe('quorate cluster', () => {
       })
       expect(next.summary.leaderId).not.toBe(leader)
       const others = quorate.nodes.map((node) => node.id).filter((id) => id !== leader)
-      const slow = await run('sandbox', 'fault', 'slow', others[0] ?? '', others[1] ?? '', '--latency', '5ms', '--loss', '1%', ...at)
+      const slow = await run(
+        'sandbox',
+        'fault',
+        'slow',
+        others[0] ?? '',
+        others[1] ?? '',
+        '--latency',
+        '5ms',
+        '--loss',
+        '1%',
+        ...at,
+      )
       expect(slow).toMatchObject({ code: 0, stderr: '' })
       expect(slow.stdout).toContain('latency 5 ms, loss 1 %')
       const status = await run('sandbox', 'status', '--json', ...at)
-      const { clusters } = JSON.parse(status.stdout) as { clusters: { name: string; nodes: { pid: number | null }[]; faults: unknown[] }[] }
+      const { clusters } = JSON.parse(status.stdout) as {
+        clusters: { name: string; nodes: { pid: number | null }[]; faults: unknown[] }[]
+      }
       expect(clusters).toMatchObject([{ name: 'demo' }])
       expect(clusters[0]?.faults).toHaveLength(2)
-      expect(await run('sandbox', 'fault', 'kill', 'n9', ...at)).toMatchObject({ code: 2,
-        stderr: expect.stringContaining('has no node n9') as unknown })
+      expect(await run('sandbox', 'fault', 'kill', 'n9', ...at)).toMatchObject({
+        code: 2,
+        stderr: expect.stringContaining('has no node n9') as unknown,
+      })
       expect(await run('sandbox', 'fault', 'heal', ...at)).toMatchObject({ code: 0 })
       await until('all is well again', 30_000, async () => (await run('observe', 'demo', ...at)).code === 0)
-      const healed = JSON.parse((await run('sandbox', 'status', '--json', ...at)).stdout) as { clusters: { nodes: { pid: number | null }[] }[] }
+      const healed = JSON.parse((await run('sandbox', 'status', '--json', ...at)).stdout) as {
+        clusters: { nodes: { pid: number | null }[] }[]
+      }
       const pids = healed.clusters.flatMap((cluster) => cluster.nodes.map((node) => node.pid ?? 0))
       expect(pids.every((pid) => pid > 0)).toBe(true)
       console.child.kill('SIGINT')
@@ -180,16 +235,27 @@ describe('quorate serve', () => {
     const at = ['--data', fs.mkdtempSync(path.join(built.directory, 'serve-'))]
     const console = quorate(['serve', '--no-sandbox-cluster', ...at])
     try {
-      await until('it prints its address', 30_000,
-        () => /Quorate is at http:\/\/127\.0\.0\.1:\d+\/#token=\S+/.test(console.told.stdout) || (console.child.exitCode !== null && console.told.stderr))
-      expect(await run('serve', ...at)).toMatchObject({ code: 6, stderr: expect.stringContaining('What to do:') as unknown })
+      await until(
+        'it prints its address',
+        30_000,
+        () =>
+          /Quorate is at http:\/\/127\.0\.0\.1:\d+\/#token=\S+/.test(console.told.stdout) ||
+          (console.child.exitCode !== null && console.told.stderr),
+      )
+      expect(await run('serve', ...at)).toMatchObject({
+        code: 6,
+        stderr: expect.stringContaining('What to do:') as unknown,
+      })
       const made = await run('sandbox', 'up', '--name', 'one', '--nodes', '1', ...at)
       expect(made).toMatchObject({ code: 0, stderr: '' })
       await until('the cluster leads itself', 30_000, async () => {
         const told = parse((await run('observe', 'one', '--json', ...at)).stdout)
         return told.nodes[0]?.groups[0]?.role === 'leader'
       })
-      expect(await run('observe', 'two', ...at)).toMatchObject({ code: 6, stderr: expect.stringContaining('It knows: one.') as unknown })
+      expect(await run('observe', 'two', ...at)).toMatchObject({
+        code: 6,
+        stderr: expect.stringContaining('It knows: one.') as unknown,
+      })
       expect(await run('sandbox', 'down', ...at)).toMatchObject({ code: 0 })
       expect(await run('sandbox', 'down', 'one', '--delete', ...at)).toMatchObject({ code: 0 })
       expect((await run('sandbox', 'status', ...at)).stdout).toContain('There is no local cluster')

@@ -1,6 +1,7 @@
 /**
- * Damage to the log of one member of three, and then the loss of another. No acknowledged write may be missing in silence: it is there, or
- * the member says that its log is damaged. `DAMAGE_CASES=1000` draws more cases, `DAMAGE_SEED=7 DAMAGE_CASES=1` runs one alone.
+ * Damage to the log of one member of three, and then the loss of another. No acknowledged write may be missing in
+ * silence: it is there, or the member says that its log is damaged. `DAMAGE_CASES=1000` draws more cases,
+ * `DAMAGE_SEED=7 DAMAGE_CASES=1` runs one alone.
  */
 import fs from 'node:fs'
 import path from 'node:path'
@@ -30,18 +31,26 @@ async function load(group: LogGroup, random: Random): Promise<void> {
 /** Nobody cuts the power here, so what the kernel holds is enough, and a case takes a tenth of the time. */
 function flushNothing(): void {
   const flushes = [
-    vi.spyOn(fs, 'fsyncSync').mockReturnValue(undefined), vi.spyOn(fs, 'fdatasyncSync').mockReturnValue(undefined),
-    vi.spyOn(fs, 'fsync').mockImplementation((_fd, done) => { setImmediate(done, null) }),
-    vi.spyOn(fs, 'fdatasync').mockImplementation((_fd, done) => { setImmediate(done, null) }),
+    vi.spyOn(fs, 'fsyncSync').mockReturnValue(undefined),
+    vi.spyOn(fs, 'fdatasyncSync').mockReturnValue(undefined),
+    vi.spyOn(fs, 'fsync').mockImplementation((_fd, done) => {
+      setImmediate(done, null)
+    }),
+    vi.spyOn(fs, 'fdatasync').mockImplementation((_fd, done) => {
+      setImmediate(done, null)
+    }),
   ]
-  onTestFinished(() => { for (const flush of flushes) flush.mockRestore() })
+  onTestFinished(() => {
+    for (const flush of flushes) flush.mockRestore()
+  })
 }
 
 async function runCase(folder: string, seed: number): Promise<Outcome> {
   const random = seededRandom(seed)
   const group = new LogGroup(folder, IDS, seed)
   const victim = IDS[random.integer(0, 3)] as string
-  const [behind, lost] = random.next() < 0.5 ? IDS.filter((id) => id !== victim) : IDS.filter((id) => id !== victim).reverse()
+  const [behind, lost] =
+    random.next() < 0.5 ? IDS.filter((id) => id !== victim) : IDS.filter((id) => id !== victim).reverse()
   for (const id of IDS) expect(await group.start(id)).toBeNull()
   await load(group, random)
   const older = path.join(folder, 'older')
@@ -60,19 +69,23 @@ async function runCase(folder: string, seed: number): Promise<Outcome> {
   return { told, story }
 }
 
-test(`${CASES} drawn cases in one process: no acknowledged write is missing in silence`, async () => {
-  flushNothing()
-  const folder = temporaryFolder()
-  let told = 0
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + CASES; seed += 1) {
-    const own = path.join(folder, String(seed))
-    const outcome = await runCase(own, seed)
-    if (outcome.told !== null) told += 1
-    if (CASES === 1) console.log(`${outcome.story}: ${outcome.told ?? 'no write is missing'}`)
-    fs.rmSync(own, { recursive: true })
-  }
-  console.log(`${CASES} cases: ${told} times the member refused, ${CASES - told} times the damage had cost nothing`)
-}, CASES * CASE_TIMEOUT_MS)
+test(
+  `${CASES} drawn cases in one process: no acknowledged write is missing in silence`,
+  async () => {
+    flushNothing()
+    const folder = temporaryFolder()
+    let told = 0
+    for (let seed = FIRST_SEED; seed < FIRST_SEED + CASES; seed += 1) {
+      const own = path.join(folder, String(seed))
+      const outcome = await runCase(own, seed)
+      if (outcome.told !== null) told += 1
+      if (CASES === 1) console.log(`${outcome.story}: ${outcome.told ?? 'no write is missing'}`)
+      fs.rmSync(own, { recursive: true })
+    }
+    console.log(`${CASES} cases: ${told} times the member refused, ${CASES - told} times the damage had cost nothing`)
+  },
+  CASES * CASE_TIMEOUT_MS,
+)
 
 test('an older copy of a whole folder is told by a leader that remembers', async () => {
   flushNothing()
@@ -112,7 +125,8 @@ async function runProcesses(seed: number): Promise<Outcome> {
   await cluster.start('n3')
   const agent = cluster.launch('n2')
   const failure = await Promise.race([agent.ready().then(() => null), agent.exited.then(() => agent.failure())])
-  if (failure === null) expect((await Promise.all(writers.map((writer) => writer.check()))).flat(), `seed ${seed}: ${story}`).toEqual([])
+  if (failure === null)
+    expect((await Promise.all(writers.map((writer) => writer.check()))).flat(), `seed ${seed}: ${story}`).toEqual([])
   // The identity file may be the one that was damaged.
   else expect(['log-corrupt', 'wrong-folder'], story).toContain(failure?.code)
   await cluster.killAll()

@@ -8,8 +8,12 @@ import { until } from './support/until'
 
 describe.skipIf(!etcdInstalled())('an attached etcd', () => {
   let etcd: EtcdTestCluster
-  beforeAll(async () => { etcd = await EtcdTestCluster.start() })
-  afterAll(async () => { await etcd.close() })
+  beforeAll(async () => {
+    etcd = await EtcdTestCluster.start()
+  })
+  afterAll(async () => {
+    await etcd.close()
+  })
   const target = (): Target => ({ endpoints: etcd.endpoints, tls: null, auth: null })
 
   test('probing tells each step, and attaches nothing', async () => {
@@ -18,8 +22,14 @@ describe.skipIf(!etcdInstalled())('an attached etcd', () => {
     expect(report).toMatchObject({ reachable: true, engine: 'etcd 3.4.23' })
     expect(report.membersFound.map((member) => member.name).sort()).toEqual(['n1', 'n2', 'n3'])
     expect(report.observations).toHaveLength(3)
-    expect(report.steps.filter((step) => step.endpoint === etcd.endpoints[0]).map((step) => [step.step, step.ok])).toEqual(
-      [['dns', true], ['tcp', true], ['status', true], ['members', true]])
+    expect(
+      report.steps.filter((step) => step.endpoint === etcd.endpoints[0]).map((step) => [step.step, step.ok]),
+    ).toEqual([
+      ['dns', true],
+      ['tcp', true],
+      ['status', true],
+      ['members', true],
+    ])
     expect(value(await client.call('clusters.list', {}))).toEqual([])
   })
 
@@ -35,18 +45,28 @@ describe.skipIf(!etcdInstalled())('an attached etcd', () => {
       const now = 'value' in derivation.leader ? derivation.leader.value : null
       return derivation.state === 'at-risk' && now !== null && now !== leader && derivation
     })
-    expect(after.topology.nodes.find((node) => node.id === leader)).toMatchObject({ name, reachability: 'refused', expected: true })
+    expect(after.topology.nodes.find((node) => node.id === leader)).toMatchObject({
+      name,
+      reachability: 'refused',
+      expected: true,
+    })
     const alert = await until('the alert fires', 30_000, async () =>
-      value(await client.call('health.list',
-        { clusterId, resolvedSinceMs: null, limit: 100 })).find((each) => each.code === 'node-failed' && each.phase === 'firing'))
+      value(await client.call('health.list', { clusterId, resolvedSinceMs: null, limit: 100 })).find(
+        (each) => each.code === 'node-failed' && each.phase === 'firing',
+      ),
+    )
     expect(alert).toMatchObject({ nodeId: leader, clusterId })
-    await expect.poll(() => notified).toMatchObject([{ clusterId, body: expect.stringContaining(`${name} began to refuse connections.`) as string }])
+    await expect
+      .poll(() => notified)
+      .toMatchObject([{ clusterId, body: expect.stringContaining(`${name} began to refuse connections.`) as string }])
     const kinds = (await eventsOf(client, { clusterId })).map((event) => event.kind)
     for (const kind of ['node-down', 'leader-elected', 'epoch-changed']) expect(kinds).toContain(kind)
     etcd.restart(name)
     await until('the alert resolves', 30_000, async () =>
-      value(await client.call('health.list',
-        { clusterId, resolvedSinceMs: 0, limit: 100 })).some((each) => each.id === alert.id && each.phase === 'resolved'))
+      value(await client.call('health.list', { clusterId, resolvedSinceMs: 0, limit: 100 })).some(
+        (each) => each.id === alert.id && each.phase === 'resolved',
+      ),
+    )
   })
 
   test('attached once, it is there again after a restart, with its members known even where they are all dead', async () => {
@@ -54,17 +74,23 @@ describe.skipIf(!etcdInstalled())('an attached etcd', () => {
     const first = await startConsole(folder)
     const { id: clusterId } = value(await first.client.call('engines.attach', { name: 'Orders', target: target() }))
     await untilState(first.client, clusterId, 'quorate')
-    expect(await first.client.call('engines.attach', { name: 'Other', target: target() })).toMatchObject({ ok: false,
-      error: { code: 'already-attached' } })
-    expect(await first.client.call('engines.attach', { name: 'Orders', target: target() })).toMatchObject({ ok: false,
-      error: { code: 'name-taken' } })
+    expect(await first.client.call('engines.attach', { name: 'Other', target: target() })).toMatchObject({
+      ok: false,
+      error: { code: 'already-attached' },
+    })
+    expect(await first.client.call('engines.attach', { name: 'Orders', target: target() })).toMatchObject({
+      ok: false,
+      error: { code: 'name-taken' },
+    })
     expect(await first.client.call('sandbox.start', { clusterId })).toMatchObject({ error: { code: 'not-a-sandbox' } })
     value(await first.client.call('clusters.rename', { clusterId, name: 'Renamed' }))
     value(await first.client.call('clusters.mark', { clusterId, critical: true }))
     await first.service.stop()
     for (const member of etcd.members) await etcd.kill(member.name)
     const second = await startConsole(folder)
-    expect(value(await second.client.call('clusters.list', {}))).toMatchObject([{ id: clusterId, name: 'Renamed', kind: 'etcd', critical: true }])
+    expect(value(await second.client.call('clusters.list', {}))).toMatchObject([
+      { id: clusterId, name: 'Renamed', kind: 'etcd', critical: true },
+    ])
     const dead = await until('every member is known to be down', 30_000, async () => {
       const { topology } = await derivationOf(second.client, clusterId)
       return topology.nodes.length === 3 && topology.nodes.every((node) => node.reachability === 'refused') && topology

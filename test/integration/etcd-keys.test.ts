@@ -23,7 +23,9 @@ describe.skipIf(!etcdInstalled())('one member of etcd', () => {
 
   async function canary(access: Access) {
     const connection = await openCanary({ endpoint, clientAddress: endpoint }, access)
-    onTestFinished(() => { connection.close() })
+    onTestFinished(() => {
+      connection.close()
+    })
     return connection
   }
 
@@ -31,9 +33,17 @@ describe.skipIf(!etcdInstalled())('one member of etcd', () => {
     const [servers, [port]] = [new Servers('etcd-proxy'), await freePorts(1)]
     onTestFinished(() => servers.close())
     const proxy = `127.0.0.1:${port}`
-    servers.start('proxy', ['etcd', 'grpc-proxy', 'start', `--endpoints=${endpoint}`, `--listen-addr=${proxy}`, `--advertise-client-url=${proxy}`])
+    servers.start('proxy', [
+      'etcd',
+      'grpc-proxy',
+      'start',
+      `--endpoints=${endpoint}`,
+      `--listen-addr=${proxy}`,
+      `--advertise-client-url=${proxy}`,
+    ])
     await until('the proxy answers', 30_000, () => etcd.ctlAt({ endpoint: proxy }, 'endpoint', 'status'))
-    const observe = async (address: string) => (await runHere('observe', `etcd://${address}`, '--timeout', '30000')).stdout
+    const observe = async (address: string) =>
+      (await runHere('observe', `etcd://${address}`, '--timeout', '30000')).stdout
     const alone = await observe(proxy)
     expect(alone).toContain('is a gRPC proxy, which hides the members')
     expect(alone).not.toContain('Writes have stopped')
@@ -47,11 +57,19 @@ describe.skipIf(!etcdInstalled())('one member of etcd', () => {
 
   test('with the documented grant a write is confirmed; a wrong password or grant is an error', async () => {
     etcd.enableAuth()
-    const grant = ['role add canary', `role grant-permission canary write ${KEY}`, 'user add canary:canary', 'user grant-role canary canary']
+    const grant = [
+      'role add canary',
+      `role grant-permission canary write ${KEY}`,
+      'user add canary:canary',
+      'user grant-role canary canary',
+    ]
     for (const command of grant) etcd.must(command)
     expect(await (await canary(as('canary'))).write()).toBeNull()
     expect(await readKey(endpoint, as('root'), KEY)).toMatch(/^\d{4}-\d\d-\d\dT/)
-    expect([await readKey(endpoint, as('quorate'), KEY), await readKey(endpoint, as('root', 'wrong'), KEY)]).toEqual([null, null])
+    expect([await readKey(endpoint, as('quorate'), KEY), await readKey(endpoint, as('root', 'wrong'), KEY)]).toEqual([
+      null,
+      null,
+    ])
     await expect(canary(as('canary', 'wrong'))).rejects.toThrow('authentication failed')
     await expect((await canary(as('quorate'))).write()).rejects.toThrow('permission denied')
   })

@@ -21,18 +21,23 @@ const plain = (...endpoints: string[]): Target => ({ endpoints, tls: null, auth:
 
 async function outcomeOf(target: Target) {
   const probed = await probe(present(engineOf(target), 'etcd is known'), target, Date.now, null)
-  if (!probed.ok) return { code: probed.error.code as string, text: `${probed.error.message} ${probed.error.hint ?? ''}`, steps: [] }
+  if (!probed.ok)
+    return { code: probed.error.code as string, text: `${probed.error.message} ${probed.error.hint ?? ''}`, steps: [] }
   const { failure, report } = probed.value
   return { code: failure?.code ?? 'ok', text: `${failure?.message ?? ''} ${failure?.hint ?? ''}`, steps: report.steps }
 }
 
 async function listening(server: net.Server): Promise<string> {
-  await new Promise<void>((resolve) => { server.listen(0, '127.0.0.1', resolve) })
+  await new Promise<void>((resolve) => {
+    server.listen(0, '127.0.0.1', resolve)
+  })
   return `127.0.0.1:${String((server.address() as net.AddressInfo).port)}`
 }
 
 const scratch = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-reach-'))
-afterAll(() => { fs.rmSync(scratch, { recursive: true, force: true }) })
+afterAll(() => {
+  fs.rmSync(scratch, { recursive: true, force: true })
+})
 
 describe('what is not etcd', () => {
   test('a closed port is refused', async () => {
@@ -40,7 +45,10 @@ describe('what is not etcd', () => {
     const outcome = await outcomeOf(plain(`127.0.0.1:${String(port)}`))
     expect(outcome.code).toBe('unreachable')
     expect(outcome.text).toContain('refuses connections')
-    expect(outcome.steps.map((each) => [each.step, each.ok])).toEqual([['dns', true], ['tcp', false]])
+    expect(outcome.steps.map((each) => [each.step, each.ok])).toEqual([
+      ['dns', true],
+      ['tcp', false],
+    ])
   })
 
   test('a name that does not exist is told as such', async () => {
@@ -50,7 +58,9 @@ describe('what is not etcd', () => {
   })
 
   test('an HTTP server is named as one', async () => {
-    const server = createServer((_question, answer) => { answer.writeHead(404, { server: 'nginx' }).end('no') })
+    const server = createServer((_question, answer) => {
+      answer.writeHead(404, { server: 'nginx' }).end('no')
+    })
     const endpoint = await listening(server)
     const outcome = await outcomeOf(plain(endpoint))
     expect(outcome.code).toBe('wrong-engine')
@@ -76,10 +86,19 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
     files = makeCertificates(path.join(scratch, 'tls'))
     etcd = await EtcdTestCluster.start({ isCalm: true, tls: files, clientCertificates: true })
   })
-  afterAll(async () => { await etcd.close() })
+  afterAll(async () => {
+    await etcd.close()
+  })
   const target = (change: Partial<NonNullable<Target['tls']>> = {}): Target => ({
-    endpoints: etcd.endpoints, auth: null,
-    tls: { ca: read(files.ca), certificate: read(files.clientCertificate), key: read(files.clientKey), serverName: null, ...change },
+    endpoints: etcd.endpoints,
+    auth: null,
+    tls: {
+      ca: read(files.ca),
+      certificate: read(files.clientCertificate),
+      key: read(files.clientKey),
+      serverName: null,
+      ...change,
+    },
   })
 
   test('with the right CA and certificate every member answers, and the leader tells its followers', async () => {
@@ -88,9 +107,18 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
     if (!attached.ok) throw new Error(attached.error.message)
     const observations = await engines.observeAll(attached.value.id)
     expect(observations.map((each) => each.reachability)).toEqual(['ok', 'ok', 'ok'])
-    expect(observations.flatMap((each) => each.groups[0]?.peers ?? []).map((peer) => peer.flow)).toEqual(['replicate', 'replicate'])
-    const measured = await until('/metrics is read', 30_000, async () => (await engines.observeAll(attached.value.id)).find(({ vitals }) => Number(vitals?.['open-files']) > 0))
-    expect(measured.vitals?.['certificate-ends-at']).toBe(Math.min(...[files.ca, files.serverCertificate].map((file) => Date.parse(new X509Certificate(read(file)).validTo))))
+    expect(observations.flatMap((each) => each.groups[0]?.peers ?? []).map((peer) => peer.flow)).toEqual([
+      'replicate',
+      'replicate',
+    ])
+    const measured = await until('/metrics is read', 30_000, async () =>
+      (await engines.observeAll(attached.value.id)).find(({ vitals }) => Number(vitals?.['open-files']) > 0),
+    )
+    expect(measured.vitals?.['certificate-ends-at']).toBe(
+      Math.min(
+        ...[files.ca, files.serverCertificate].map((file) => Date.parse(new X509Certificate(read(file)).validTo)),
+      ),
+    )
     expect(JSON.stringify(disk.content)).not.toContain('PRIVATE KEY')
     const again = await engines.handlers['engines.attach']({ name: 'the same', target: target() })
     expect(again).toMatchObject({ ok: false, error: { code: 'already-attached' } })
@@ -100,7 +128,9 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
   })
 
   test('paths do as well as text', async () => {
-    expect((await outcomeOf(target({ ca: files.ca, certificate: files.clientCertificate, key: files.clientKey }))).code).toBe('ok')
+    expect(
+      (await outcomeOf(target({ ca: files.ca, certificate: files.clientCertificate, key: files.clientKey }))).code,
+    ).toBe('ok')
   })
 
   test('another name is verified where it is given', async () => {
@@ -145,8 +175,10 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
     const own = path.join(scratch, 'renewed.pem')
     fs.copyFileSync(files.clientCertificate, own)
     const first = testDomain()
-    const attached = await first.engines.handlers['engines.attach']({ name: 'secure',
-      target: target({ ca: files.ca, certificate: own, key: files.clientKey }) })
+    const attached = await first.engines.handlers['engines.attach']({
+      name: 'secure',
+      target: target({ ca: files.ca, certificate: own, key: files.clientKey }),
+    })
     if (!attached.ok) throw new Error(attached.error.message)
     first.engines.close()
     fs.rmSync(own)
@@ -164,7 +196,9 @@ describe.skipIf(!etcdInstalled())('etcd with TLS and client certificates', () =>
 
   test('two attachments of one cluster at the same time make one', async () => {
     const { engines, disk } = testDomain()
-    const both = await Promise.all(['one', 'two'].map((name) => engines.handlers['engines.attach']({ name, target: target() })))
+    const both = await Promise.all(
+      ['one', 'two'].map((name) => engines.handlers['engines.attach']({ name, target: target() })),
+    )
     expect(both.map((each) => each.ok)).toEqual([true, false])
     expect(disk.content.clusters).toHaveLength(1)
     engines.close()
@@ -175,15 +209,21 @@ describe('a certificate that is no good', () => {
   const probeServer = async (options: TlsOptions, ca: string | null) => {
     const server = createTlsServer(options)
     server.on('tlsClientError', () => undefined)
-    const outcome = await outcomeOf({ endpoints: [await listening(server)], auth: null,
-      tls: { ca, certificate: null, key: null, serverName: null } })
+    const outcome = await outcomeOf({
+      endpoints: [await listening(server)],
+      auth: null,
+      tls: { ca, certificate: null, key: null, serverName: null },
+    })
     server.close()
     return outcome
   }
 
   test('expired', async () => {
     const files = makeCertificates(path.join(scratch, 'expired'), { serverDays: -1 })
-    const outcome = await probeServer({ cert: read(files.serverCertificate), key: read(files.serverKey) }, read(files.ca))
+    const outcome = await probeServer(
+      { cert: read(files.serverCertificate), key: read(files.serverKey) },
+      read(files.ca),
+    )
     expect(outcome.code).toBe('certificate-rejected')
     expect(outcome.text).toContain('has expired')
   })
@@ -196,9 +236,14 @@ describe('a certificate that is no good', () => {
   })
 
   test('a plain server where TLS is expected', async () => {
-    const server = createServer((_question, answer) => { answer.end('hello') })
-    const outcome = await outcomeOf({ endpoints: [await listening(server)], auth: null,
-      tls: { ca: null, certificate: null, key: null, serverName: null } })
+    const server = createServer((_question, answer) => {
+      answer.end('hello')
+    })
+    const outcome = await outcomeOf({
+      endpoints: [await listening(server)],
+      auth: null,
+      tls: { ca: null, certificate: null, key: null, serverName: null },
+    })
     expect(outcome.code).toBe('tls-failed')
     expect(outcome.text).toContain('does not speak TLS')
     server.close()
@@ -206,15 +251,23 @@ describe('a certificate that is no good', () => {
 
   test('a client certificate that has expired is not even sent', async () => {
     const files = makeCertificates(path.join(scratch, 'expired-client'), { serverDays: -1 })
-    const tls = { ca: read(files.ca), certificate: read(files.serverCertificate), key: read(files.serverKey), serverName: null }
+    const tls = {
+      ca: read(files.ca),
+      certificate: read(files.serverCertificate),
+      key: read(files.serverKey),
+      serverName: null,
+    }
     const outcome = await outcomeOf({ endpoints: ['127.0.0.1:1'], auth: null, tls })
     expect(outcome.code).toBe('bad-certificate')
     expect(outcome.text).toContain('expired on')
   })
 
   test('no PEM at all', async () => {
-    const outcome = await outcomeOf({ endpoints: ['127.0.0.1:1'], auth: null,
-      tls: { ca: path.join(scratch, 'absent.pem'), certificate: null, key: null, serverName: null } })
+    const outcome = await outcomeOf({
+      endpoints: ['127.0.0.1:1'],
+      auth: null,
+      tls: { ca: path.join(scratch, 'absent.pem'), certificate: null, key: null, serverName: null },
+    })
     expect(outcome.code).toBe('bad-certificate')
   })
 })
@@ -223,13 +276,25 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
   let etcd: EtcdTestCluster
   beforeAll(async () => {
     etcd = await EtcdTestCluster.start({ isCalm: true })
-    for (const argv of [['user', 'add', 'root:s3cret-root'], ['role', 'add', 'root'], ['user', 'grant-role', 'root', 'root'], ['user', 'add', 'quorate:no-roles'], ['auth', 'enable']]) {
+    for (const argv of [
+      ['user', 'add', 'root:s3cret-root'],
+      ['role', 'add', 'root'],
+      ['user', 'grant-role', 'root', 'root'],
+      ['user', 'add', 'quorate:no-roles'],
+      ['auth', 'enable'],
+    ]) {
       const done = etcd.ctl(argv)
       if (done.status !== 0) throw new Error(done.stderr)
     }
   })
-  afterAll(async () => { await etcd.close() })
-  const target = (password: string): Target => ({ endpoints: etcd.endpoints, tls: null, auth: { user: 'root', password } })
+  afterAll(async () => {
+    await etcd.close()
+  })
+  const target = (password: string): Target => ({
+    endpoints: etcd.endpoints,
+    tls: null,
+    auth: { user: 'root', password },
+  })
 
   test('the right password', async () => {
     const outcome = await outcomeOf(target('s3cret-root'))
@@ -257,7 +322,11 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
     expect(JSON.stringify(first.disk.content)).not.toContain('s3cret-root')
     const second = testDomain(TEST_SECRET_STORE, first.disk)
     await second.engines.resume()
-    expect((await second.engines.observeAll(attached.value.id)).map((each) => each.reachability)).toEqual(['ok', 'ok', 'ok'])
+    expect((await second.engines.observeAll(attached.value.id)).map((each) => each.reachability)).toEqual([
+      'ok',
+      'ok',
+      'ok',
+    ])
     second.engines.close()
     expect([...first.logged, ...second.logged].join()).not.toContain('s3cret-root')
   })
@@ -267,24 +336,33 @@ describe.skipIf(!etcdInstalled())('etcd with users', () => {
     const attached = await first.engines.handlers['engines.attach']({ name: 'guarded', target: target('s3cret-root') })
     if (!attached.ok) throw new Error(attached.error.message)
     const clusterId = attached.value.id
-    expect(await first.engines.handlers['engines.target']({ clusterId })).toMatchObject({ value: { secretsHeld: 'memory',
-      target: { auth: { password: '' } } } })
+    expect(await first.engines.handlers['engines.target']({ clusterId })).toMatchObject({
+      value: { secretsHeld: 'memory', target: { auth: { password: '' } } },
+    })
     first.engines.close()
     const second = testDomain(MEMORY_ONLY, first.disk)
     await second.engines.resume()
     const silent = await second.engines.observeAll(clusterId)
     expect(silent.map((each) => each.reachability)).toEqual(['auth-failed', 'auth-failed', 'auth-failed'])
     expect(silent[0]?.reason).toContain('Enter it again')
-    expect(await second.engines.handlers['engines.authenticate']({ clusterId, target: target('no') })).toMatchObject({ ok: false,
-      error: { code: 'auth-failed' } })
-    expect(await second.engines.handlers['engines.authenticate']({ clusterId, target: target('s3cret-root') })).toEqual({ ok: true, value: null })
+    expect(await second.engines.handlers['engines.authenticate']({ clusterId, target: target('no') })).toMatchObject({
+      ok: false,
+      error: { code: 'auth-failed' },
+    })
+    expect(await second.engines.handlers['engines.authenticate']({ clusterId, target: target('s3cret-root') })).toEqual(
+      { ok: true, value: null },
+    )
     expect((await second.engines.observeAll(clusterId)).map((each) => each.reachability)).toEqual(['ok', 'ok', 'ok'])
     second.engines.close()
   })
 
   test('endpoints of two clusters are not one', async () => {
     const other = await EtcdTestCluster.start({ members: 1 })
-    const outcome = await outcomeOf({ ...target('s3cret-root'), auth: null, endpoints: [...etcd.endpoints, ...other.endpoints] })
+    const outcome = await outcomeOf({
+      ...target('s3cret-root'),
+      auth: null,
+      endpoints: [...etcd.endpoints, ...other.endpoints],
+    })
     expect(outcome.code).toBe('different-clusters')
     await other.close()
   })

@@ -10,7 +10,16 @@ const ETCD = present(engineOf({ engine: 'etcd' }), 'etcd is known')
 const TARGET = { tls: null, auth: null }
 
 function attach(endpoints: string[], timeoutMs = 10_000): ObservedCluster {
-  return new ObservedCluster({ clusterId: 'under-test', engine: ETCD, target: { ...TARGET, endpoints }, tls: null, tunnels: null, withheld: null, nowMs: Date.now, timeoutMs })
+  return new ObservedCluster({
+    clusterId: 'under-test',
+    engine: ETCD,
+    target: { ...TARGET, endpoints },
+    tls: null,
+    tunnels: null,
+    withheld: null,
+    nowMs: Date.now,
+    timeoutMs,
+  })
 }
 
 const group = (observation: NodeObservation) => {
@@ -28,10 +37,14 @@ const termOf = (observation: NodeObservation): bigint => {
 
 describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
   let etcd: EtcdTestCluster
-  beforeAll(async () => { etcd = await EtcdTestCluster.start({ isCalm: true }) })
+  beforeAll(async () => {
+    etcd = await EtcdTestCluster.start({ isCalm: true })
+  })
   // The story before may have left an election behind.
   beforeEach(() => etcd.ready())
-  afterAll(async () => { await etcd.close() })
+  afterAll(async () => {
+    await etcd.close()
+  })
 
   test('every member tells its own word, with ids beyond 2^53 intact', async () => {
     const cluster = attach(etcd.endpoints)
@@ -58,10 +71,17 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
       for (const peer of peers) expect(peer.flow).toBe('replicate')
       const measured = await until('a member tells the vitals of some writes', 30_000, async () => {
         etcd.ctl(['put', 'some', 'work'])
-        return (await cluster.observeAll()).find(({ vitals }) => Number(vitals?.['requests-per-second']) > 0 && Number(vitals?.['commit-p99-ms']) > 0)
+        return (await cluster.observeAll()).find(
+          ({ vitals }) => Number(vitals?.['requests-per-second']) > 0 && Number(vitals?.['commit-p99-ms']) > 0,
+        )
       })
-      for (const name of ['flush-p50-ms', 'memory-bytes', 'open-files'] as const) expect(measured.vitals?.[name]).toBeGreaterThan(0)
-      expect(measured.vitals).toMatchObject({ 'clock-offset-ms': 0, 'proposals-failed-per-second': 0, 'snapshot-taken-at': { unknown: 'not-measured' } })
+      for (const name of ['flush-p50-ms', 'memory-bytes', 'open-files'] as const)
+        expect(measured.vitals?.[name]).toBeGreaterThan(0)
+      expect(measured.vitals).toMatchObject({
+        'clock-offset-ms': 0,
+        'proposals-failed-per-second': 0,
+        'snapshot-taken-at': { unknown: 'not-measured' },
+      })
       expect(measured.storage.quotaBytes).toBe(2n ** 31n)
     } finally {
       cluster.close()
@@ -78,9 +98,18 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
         const after = await until('another member leads, and the other follows it', 30_000, async () => {
           const observations = await cluster.observeAll()
           const leader = leaderOf(observations)
-          // A new leader may be asked before its own status names the new term, and the other before it has heard of it.
+          // A new leader may be asked before its own status names the new term, and the other before it has heard of
+          // it.
           const isNew = leader !== undefined && leader.nodeId !== before.nodeId && termOf(leader) > termOf(before)
-          return isNew && observations.every((each) => each.reachability !== 'ok' || (group(each).leaderId === leader.nodeId && termOf(each) === termOf(leader))) && observations
+          return (
+            isNew &&
+            observations.every(
+              (each) =>
+                each.reachability !== 'ok' ||
+                (group(each).leaderId === leader.nodeId && termOf(each) === termOf(leader)),
+            ) &&
+            observations
+          )
         })
         expect(after).toHaveLength(3)
         const next = leaderOf(after)
@@ -93,7 +122,9 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
         // The stories that follow need all three.
         etcd.restart(before.name)
       }
-      await until('the member is back', 30_000, async () => (await cluster.observeAll()).every((each) => each.reachability === 'ok'))
+      await until('the member is back', 30_000, async () =>
+        (await cluster.observeAll()).every((each) => each.reachability === 'ok'),
+      )
     } finally {
       cluster.close()
     }
@@ -103,12 +134,21 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
     const arrivals = new Map<string, number>()
     let startedMs = 0
     const cluster = new ObservedCluster({
-      clusterId: 'under-test', engine: ETCD, target: { ...TARGET, endpoints: etcd.endpoints }, tls: null, tunnels: null, withheld: null, nowMs: Date.now, timeoutMs: 3_000,
+      clusterId: 'under-test',
+      engine: ETCD,
+      target: { ...TARGET, endpoints: etcd.endpoints },
+      tls: null,
+      tunnels: null,
+      withheld: null,
+      nowMs: Date.now,
+      timeoutMs: 3_000,
       onObservation: (observation) => arrivals.set(observation.name, Date.now() - startedMs),
     })
     try {
       // The member that was killed before may still be on its way back.
-      const follower = await until('a follower', 30_000, async () => (await cluster.observeAll()).find((each) => each.groups[0]?.role === 'follower'))
+      const follower = await until('a follower', 30_000, async () =>
+        (await cluster.observeAll()).find((each) => each.groups[0]?.role === 'follower'),
+      )
       await etcd.hang(follower.name)
       startedMs = Date.now()
       arrivals.clear()
@@ -121,7 +161,10 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
       etcd.ctl(['put', 'while', 'stopped'])
       const behind = await until('the leader tells that it is behind', 30_000, async () => {
         const leader = leaderOf(await cluster.observeAll())
-        const entries = leader === undefined ? undefined : group(leader).peers.find((peer) => peer.id === follower.nodeId)?.lag.entries
+        const entries =
+          leader === undefined
+            ? undefined
+            : group(leader).peers.find((peer) => peer.id === follower.nodeId)?.lag.entries
         return typeof entries === 'bigint' && entries > 0n && entries
       })
       expect(behind).toBeGreaterThan(0n)
@@ -140,7 +183,9 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
         expect(hung.map((each) => [each.name, each.reachability])).toEqual([['n2', 'timeout']])
       }
       etcd.signal('n2', 'SIGCONT')
-      await until('n2 answers', 30_000, async () => (await cluster.observeAll()).some((each) => each.name === 'n2' && each.reachability === 'ok'))
+      await until('n2 answers', 30_000, async () =>
+        (await cluster.observeAll()).some((each) => each.name === 'n2' && each.reachability === 'ok'),
+      )
     } finally {
       etcd.signal('n2', 'SIGCONT')
       cluster.close()
@@ -158,8 +203,9 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
       const dead = round.find((each) => each.name === 'n3')
       expect(dead?.reachability).toBe('refused')
       etcd.restart('n3')
-      const back = await until('n3 answers', 30_000,
-        async () => (await cluster.observeAll()).find((each) => each.name === 'n3' && each.reachability === 'ok'))
+      const back = await until('n3 answers', 30_000, async () =>
+        (await cluster.observeAll()).find((each) => each.name === 'n3' && each.reachability === 'ok'),
+      )
       expect(back.nodeId).toBe(dead?.nodeId)
     } finally {
       cluster.close()
@@ -201,8 +247,11 @@ describe.skipIf(!etcdInstalled())('a real etcd of three members', () => {
     try {
       const process = await etcd.addLearner('learner')
       const learner = await until('the learner answers', 30_000, async () =>
-        (await cluster.observeAll()).find((each) => each.reachability === 'ok' && group(each).role === 'learner'))
-      await expect.poll(() => cluster.observeAll().then(() => cluster.expected.find((member) => member.id === learner.nodeId))).toMatchObject({ voter: false, endpoint: process.endpoint })
+        (await cluster.observeAll()).find((each) => each.reachability === 'ok' && group(each).role === 'learner'),
+      )
+      await expect
+        .poll(() => cluster.observeAll().then(() => cluster.expected.find((member) => member.id === learner.nodeId)))
+        .toMatchObject({ voter: false, endpoint: process.endpoint })
       await expect.poll(() => etcd.ctl(['member', 'remove', learner.nodeId]).status).toBe(0)
       await until('it is expected no more', 30_000, async () => {
         await cluster.observeAll()
@@ -221,7 +270,9 @@ describe.skipIf(!etcdInstalled())('an etcd out of space', () => {
     const cluster = attach(etcd.endpoints)
     try {
       await etcd.fill()
-      const full = await until('the alarm is seen', 30_000, async () => (await cluster.observeAll()).find((each) => each.alarms.length > 0))
+      const full = await until('the alarm is seen', 30_000, async () =>
+        (await cluster.observeAll()).find((each) => each.alarms.length > 0),
+      )
       expect(full.alarms[0]).toMatchObject({ code: 'NOSPACE' })
       expect(full.alarms[0]?.text).toContain('n1')
       await until('the quota is an issue', 30_000, async () => {

@@ -14,11 +14,20 @@ const writer = path.join(root, 'out/test-history/writer.mjs')
 
 beforeAll(async () => {
   const input = path.join(root, 'test/integration/support/history-writer.ts')
-  await build({ input, platform: 'node', external: (id) => !id.startsWith('.') && !path.isAbsolute(id), output: { file: writer, format: 'es' } })
+  await build({
+    input,
+    platform: 'node',
+    external: (id) => !id.startsWith('.') && !path.isAbsolute(id),
+    output: { file: writer, format: 'es' },
+  })
 })
 
 /** Runs the writer and kills it after so many of its lines; gives the last event and the last flush it was sure of. */
-function writeUntilKilled(file: string, from: number, lines: number): Promise<{ event: number | null; seen: number | null; complaints: string }> {
+function writeUntilKilled(
+  file: string,
+  from: number,
+  lines: number,
+): Promise<{ event: number | null; seen: number | null; complaints: string }> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [writer, file, String(from)], { stdio: ['ignore', 'pipe', 'pipe'] })
     let output = ''
@@ -42,7 +51,12 @@ function writeUntilKilled(file: string, from: number, lines: number): Promise<{ 
 }
 
 function read(file: string): History {
-  const opened = openHistory({ file, now: () => Date.now(), log: { info: () => undefined, warn: () => undefined, error: () => undefined }, flushEveryMs: null })
+  const opened = openHistory({
+    file,
+    now: () => Date.now(),
+    log: { info: () => undefined, warn: () => undefined, error: () => undefined },
+    flushEveryMs: null,
+  })
   if (!opened.ok) throw new Error(opened.error.message)
   return opened.value
 }
@@ -65,8 +79,19 @@ describe('a history whose writer is killed with -9', () => {
       for (let index = Math.ceil(from / 7) * 7; index <= (event ?? -1); index += 7) expect(found).toContain(index)
       if (seen !== null) {
         const moment = history.moment('c1', seen)
-        expect(moment.ok && moment.value.observations[0]).toMatchObject({ atMs: seen, rttMs: seen % 5, groups: [{ fence: { value: BigInt(Math.floor(seen / 50)) } }] })
-        const series = history.series({ clusterId: 'c1', metrics: ['load-p50-ms'], nodeIds: null, fromMs: from, toMs: seen, pointsMax: 100_000 })
+        expect(moment.ok && moment.value.observations[0]).toMatchObject({
+          atMs: seen,
+          rttMs: seen % 5,
+          groups: [{ fence: { value: BigInt(Math.floor(seen / 50)) } }],
+        })
+        const series = history.series({
+          clusterId: 'c1',
+          metrics: ['load-p50-ms'],
+          nodeIds: null,
+          fromMs: from,
+          toMs: seen,
+          pointsMax: 100_000,
+        })
         const points = series.ok ? series.value[0] : undefined
         expect(points?.last).toEqual(Array.from({ length: seen - from + 1 }, (_, i) => Math.sin(from + i)))
       }

@@ -9,7 +9,10 @@ const TIMEOUT_MS = 30_000
 const READ_TIMEOUT_MS = 5_000
 const VALUE = new Uint8Array(250_000).fill(7)
 
-/** The members need both cores to keep their timers. Where the user may, they and their client go before the tests that run beside them. */
+/**
+ * The members need both cores to keep their timers. Where the user may, they and their client go before the tests that
+ * run beside them.
+ */
 function takePrecedence(): void {
   const before = getPriority()
   try {
@@ -20,19 +23,27 @@ function takePrecedence(): void {
   }
 }
 
-test.each([['raft', 3, 150], ['pbft', 4, 40]] as const)('%s, %i members: %i reads of a large value at once are all answered, and depose nobody', async (protocol, size, reads) => {
-  takePrecedence()
-  const cluster = await testCluster(size, { protocol })
-  const client = clientOf(cluster)
-  try {
-    const opened = await client.openSession(TIMEOUT_MS)
-    if (!opened.ok) throw new Error(opened.error.message)
-    expect(await write(opened.value, { kind: 'put', key: 'large', value: VALUE }, performance.now() + TIMEOUT_MS)).toEqual({ kind: 'done' })
-    const reign = await waitForLeader(cluster)
-    const answers = await Promise.all(Array.from({ length: reads }, () => client.get('large', READ_TIMEOUT_MS)))
-    expect(answers.filter((answer) => answer.ok && answer.value?.length === VALUE.length)).toHaveLength(reads)
-    expect(leaderAmong(await cluster.observeAll())).toEqual(reign)
-  } finally {
-    client.close()
-  }
-})
+test.each([
+  ['raft', 3, 150],
+  ['pbft', 4, 40],
+] as const)(
+  '%s, %i members: %i reads of a large value at once are all answered, and depose nobody',
+  async (protocol, size, reads) => {
+    takePrecedence()
+    const cluster = await testCluster(size, { protocol })
+    const client = clientOf(cluster)
+    try {
+      const opened = await client.openSession(TIMEOUT_MS)
+      if (!opened.ok) throw new Error(opened.error.message)
+      expect(
+        await write(opened.value, { kind: 'put', key: 'large', value: VALUE }, performance.now() + TIMEOUT_MS),
+      ).toEqual({ kind: 'done' })
+      const reign = await waitForLeader(cluster)
+      const answers = await Promise.all(Array.from({ length: reads }, () => client.get('large', READ_TIMEOUT_MS)))
+      expect(answers.filter((answer) => answer.ok && answer.value?.length === VALUE.length)).toHaveLength(reads)
+      expect(leaderAmong(await cluster.observeAll())).toEqual(reign)
+    } finally {
+      client.close()
+    }
+  },
+)

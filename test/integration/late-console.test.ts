@@ -24,8 +24,15 @@ it('a console that did not run says that it is behind, blames no member, and goe
   const stoppedAtMs = Date.now()
   onTestFinished(() => void serve.process.kill('SIGCONT'))
   serve.process.kill('SIGSTOP')
-  expect(await until('the window to show something else', 10_000, () => (shown()?.state === 'quorate' ? undefined : shown()))).toMatchObject({
-    state: 'behind', sentence: { parameters: { lastKey: 'last.quorate' } }, margin: { canLose: 1 }, issues: [],
+  expect(
+    await until('the window to show something else', 10_000, () =>
+      shown()?.state === 'quorate' ? undefined : shown(),
+    ),
+  ).toMatchObject({
+    state: 'behind',
+    sentence: { parameters: { lastKey: 'last.quorate' } },
+    margin: { canLose: 1 },
+    issues: [],
   })
   await until('a stop that is longer than any deadline', 10_000, () => Date.now() - stoppedAtMs > 5_000)
 
@@ -41,7 +48,8 @@ it('a console that did not run says that it is behind, blames no member, and goe
   // Members that are asked rarely: the command line goes by the same limits as the window.
   value(await client.call('system.setSettings', { pollIntervalMs: 20_000 }))
   await until('every answer to be older than the limit of the default interval', 15_000, async () =>
-    (await momentOf(client, clusterId)).observations.every(({ atMs }) => Date.now() - atMs > 3_100))
+    (await momentOf(client, clusterId)).observations.every(({ atMs }) => Date.now() - atMs > 3_100),
+  )
   const { stdout } = await promisify(execFile)(process.execPath, [built.cliEntry, 'observe', 'Late', '--data', folder])
   expect(stdout).toContain('3 of 3 voters agree')
   // An alert about the stop would have fired by now.
@@ -49,5 +57,7 @@ it('a console that did not run says that it is behind, blames no member, and goe
 
   // A shorter interval holds at once, not after the long one.
   value(await client.call('system.setSettings', { pollIntervalMs: 500 }))
-  await until('every member to be asked twice', 10_000, async () => (await momentOf(client, clusterId)).observations.every(({ atMs }) => Date.now() - atMs < 500))
+  await until('every member to be asked twice', 10_000, async () =>
+    (await momentOf(client, clusterId)).observations.every(({ atMs }) => Date.now() - atMs < 500),
+  )
 })

@@ -26,11 +26,13 @@ async function clusterOf(protocol: string) {
   })
   await until('the cluster runs', PATIENCE_MS, () => console.told.stdout.includes('Runs until Ctrl-C'))
   return {
-    fault: async (...argv: readonly string[]): Promise<void> => { expect(await run('cluster', 'fault', ...argv, '--data', folder)).toMatchObject({ code: 0 }) },
+    fault: async (...argv: readonly string[]): Promise<void> => {
+      expect(await run('cluster', 'fault', ...argv, '--data', folder)).toMatchObject({ code: 0 })
+    },
     data: async (line: string): Promise<Told> => {
       const [command = '', ...rest] = line.split(' ')
       const { code, stdout } = await run('data', command, '--json', '--timeout', '60', '--data', folder, ...rest)
-      return { exit: code, ...JSON.parse(stdout) as object }
+      return { exit: code, ...(JSON.parse(stdout) as object) }
     },
   }
 }
@@ -42,7 +44,9 @@ test('a member that is cut off says how old it is, and holds a session back unti
   const writtenAtMs = await until('n3 misses a write', PATIENCE_MS, async () => {
     expect(await data('put cart milk --session ann')).toMatchObject({ exit: 0, consistency: 'strong' })
     const atMs = performance.now()
-    const { exit, outcome } = await data('get cart --session ann --consistency read-your-writes --member n3 --timeout 1')
+    const { exit, outcome } = await data(
+      'get cart --session ann --consistency read-your-writes --member n3 --timeout 1',
+    )
     return exit === 1 && outcome === 'not-yet' && atMs
   })
   const missedForMs = performance.now() - writtenAtMs
@@ -50,20 +54,35 @@ test('a member that is cut off says how old it is, and holds a session back unti
   expect(stale).toMatchObject({ by: 'n3' })
   if (stale.outcome === 'not-found') expect(stale.ageMs ?? Infinity).toBeGreaterThan(missedForMs)
   await fault('heal')
-  expect(await data('get cart --session ann --consistency causal --member n3')).toMatchObject({ exit: 0, value: 'milk', by: 'n3' })
+  expect(await data('get cart --session ann --consistency causal --member n3')).toMatchObject({
+    exit: 0,
+    value: 'milk',
+    by: 'n3',
+  })
 })
 
 test('writes on both sides of a partition become siblings, and a put with their context merges them', async () => {
   const { data, fault } = await clusterOf('multi-primary')
   await fault('partition', 'n1,n2/n3')
-  expect(await data('put cart milk --member n1 --session ann')).toMatchObject({ exit: 0, by: 'n1', consistency: 'causal' })
+  expect(await data('put cart milk --member n1 --session ann')).toMatchObject({
+    exit: 0,
+    by: 'n1',
+    consistency: 'causal',
+  })
   expect(await data('put cart eggs --member n3')).toMatchObject({ exit: 0, by: 'n3' })
-  for (const line of ['get cart --consistency strong', 'cas cart milk tea']) expect(await data(line)).toMatchObject({ exit: 6, error: { code: 'needs-agreement' } })
+  for (const line of ['get cart --consistency strong', 'cas cart milk tea'])
+    expect(await data(line)).toMatchObject({ exit: 6, error: { code: 'needs-agreement' } })
   await fault('heal')
   const { siblings, context = '' } = await data('get cart --member n3 --session ann')
-  expect(siblings).toMatchObject([{ member: 'n1', value: 'milk' }, { member: 'n3', value: 'eggs' }])
+  expect(siblings).toMatchObject([
+    { member: 'n1', value: 'milk' },
+    { member: 'n3', value: 'eggs' },
+  ])
   expect(await data('scan --member n3')).toMatchObject({ pairs: [{ key: 'cart', hasSiblings: true }] })
   expect(await data(`put other tea --context ${context}`)).toMatchObject({ error: { code: 'bad-context' } })
   expect(await data(`put cart both --context ${context} --member n2 --session ann`)).toMatchObject({ exit: 0 })
-  expect(await data('get cart --member n1 --session ann')).toMatchObject({ value: 'both', siblings: [{ member: 'n2' }] })
+  expect(await data('get cart --member n1 --session ann')).toMatchObject({
+    value: 'both',
+    siblings: [{ member: 'n2' }],
+  })
 })

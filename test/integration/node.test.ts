@@ -6,7 +6,14 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { utf8Encode } from '../../src/core/base'
 import { createClient, write, type Client } from '../../src/runtime/client'
 import { built } from './support/built'
-import { AgentProcess, CALM_TIMING, clientCredentials, clientCredentialsFile, nodeStart, type ProcessCluster } from './support/agent-process'
+import {
+  AgentProcess,
+  CALM_TIMING,
+  clientCredentials,
+  clientCredentialsFile,
+  nodeStart,
+  type ProcessCluster,
+} from './support/agent-process'
 import { reignOf, testCluster, waitForLeader } from './support/cluster'
 import { mayMount, mountSmallDisk } from './support/disk'
 import { temporaryFolder } from './support/folders'
@@ -18,7 +25,9 @@ const SEGMENT = 'segment-000000001.log'
 
 function clientOf(cluster: ProcessCluster): Client {
   const client = createClient({ credentials: clientCredentials(cluster.plan), members: cluster.plan.members })
-  onTestFinished(() => { client.close() })
+  onTestFinished(() => {
+    client.close()
+  })
   return client
 }
 
@@ -26,7 +35,9 @@ async function put(client: Client, entries: Readonly<Record<string, string>>): P
   const opened = await client.openSession(TIMEOUT_MS)
   if (!opened.ok) throw new Error(opened.error.message)
   for (const [key, value] of Object.entries(entries)) {
-    expect(await write(opened.value, { kind: 'put', key, value: utf8Encode(value) }, performance.now() + TIMEOUT_MS)).toEqual({ kind: 'done' })
+    expect(
+      await write(opened.value, { kind: 'put', key, value: utf8Encode(value) }, performance.now() + TIMEOUT_MS),
+    ).toEqual({ kind: 'done' })
   }
 }
 
@@ -38,7 +49,9 @@ async function expectHolds(client: Client, entries: Readonly<Record<string, stri
 }
 
 const alone = (agent: AgentProcess): AgentProcess => {
-  onTestFinished(async () => { await agent.kill() })
+  onTestFinished(async () => {
+    await agent.kill()
+  })
   return agent
 }
 
@@ -97,10 +110,19 @@ describe('what a node observes', () => {
     const { nodeId } = await waitForLeader(cluster)
     const observation = await until('measured links', 30_000, async () => {
       const each = await cluster.agent(nodeId).observe()
-      return each.links.every(({ rttMs, messagesPerSecond }) => typeof rttMs === 'number' && (messagesPerSecond['heartbeat-request'] ?? 0) > 0) && each
+      return (
+        each.links.every(
+          ({ rttMs, messagesPerSecond }) =>
+            typeof rttMs === 'number' && (messagesPerSecond['heartbeat-request'] ?? 0) > 0,
+        ) && each
+      )
     })
     expect(observation).toMatchObject({ reachability: 'ok', nodeId, alarms: [], clusterId: 'test-cluster' })
-    expect(observation.groups[0]).toMatchObject({ role: 'leader', leaderId: nodeId, peers: [{ stage: 'flushed' }, { stage: 'flushed' }] })
+    expect(observation.groups[0]).toMatchObject({
+      role: 'leader',
+      leaderId: nodeId,
+      peers: [{ stage: 'flushed' }, { stage: 'flushed' }],
+    })
     expect(observation.extras['fsyncP50Ms']).toBeGreaterThan(0)
     expect(cluster.agent(nodeId).messages).toContainEqual({ kind: 'changed' })
   })
@@ -130,7 +152,10 @@ describe('what a node refuses', () => {
     const stranger = alone(new AgentProcess(built.agentEntry))
     stranger.send({ ...nodeStart(cluster.plan, 'n1'), clusterId: 'another-cluster' })
     expect((await stranger.exited).code).toBe(1)
-    expect(stranger.failure()).toMatchObject({ code: 'wrong-folder', message: expect.stringContaining('test-cluster') as string })
+    expect(stranger.failure()).toMatchObject({
+      code: 'wrong-folder',
+      message: expect.stringContaining('test-cluster') as string,
+    })
     expect(fs.readFileSync(path.join(cluster.plan.directoryOf('n1'), SEGMENT)).equals(before)).toBe(true)
   })
 
@@ -139,18 +164,28 @@ describe('what a node refuses', () => {
     const second = alone(new AgentProcess(built.agentEntry))
     second.send(nodeStart(cluster.plan, 'n1'))
     expect((await second.exited).code).toBe(1)
-    expect(second.failure()).toMatchObject({ code: 'wrong-folder', message: expect.stringContaining('in use') as string })
+    expect(second.failure()).toMatchObject({
+      code: 'wrong-folder',
+      message: expect.stringContaining('in use') as string,
+    })
   })
 
   test('a port in use', async () => {
     const cluster = await testCluster(1)
     await cluster.agent('n1').kill()
     const squatter = net.createServer()
-    await new Promise<void>((resolve) => { squatter.listen(cluster.plan.members[0]?.port, '127.0.0.1', resolve) })
-    onTestFinished(() => { squatter.close() })
+    await new Promise<void>((resolve) => {
+      squatter.listen(cluster.plan.members[0]?.port, '127.0.0.1', resolve)
+    })
+    onTestFinished(() => {
+      squatter.close()
+    })
     const agent = cluster.launch('n1')
     expect((await agent.exited).code).toBe(1)
-    expect(agent.failure()).toMatchObject({ code: 'port-in-use', message: expect.stringContaining(String(cluster.plan.members[0]?.port)) as string })
+    expect(agent.failure()).toMatchObject({
+      code: 'port-in-use',
+      message: expect.stringContaining(String(cluster.plan.members[0]?.port)) as string,
+    })
   })
 
   test('a log that is damaged before its end', async () => {
@@ -178,11 +213,18 @@ describe('a disk that gives trouble', () => {
       const file = path.join(cluster.plan.directoryOf(nodeId), SEGMENT)
       const bytes = fs.readFileSync(file)
       const end = (bytes.subarray(0, 64 * 1024).findLastIndex((byte) => byte !== 0) + 8) & ~7
-      fs.writeFileSync(file, Buffer.concat([bytes.subarray(0, end), randomFillSync(Buffer.alloc(200)), bytes.subarray(end + 200)]))
+      fs.writeFileSync(
+        file,
+        Buffer.concat([bytes.subarray(0, end), randomFillSync(Buffer.alloc(200)), bytes.subarray(end + 200)]),
+      )
       await cluster.start(nodeId)
       await expectHolds(client, { [`round${round}`]: 'written' })
     }
-    await until('equal states', 30_000, async () => new Set((await cluster.observeAll()).map(({ extras }) => extras['appliedHash'])).size === 1)
+    await until(
+      'equal states',
+      30_000,
+      async () => new Set((await cluster.observeAll()).map(({ extras }) => extras['appliedHash'])).size === 1,
+    )
   })
 
   test.skipIf(!mayMount())('a full disk: the node says so and stops; the others go on', async () => {
@@ -198,12 +240,17 @@ describe('a disk that gives trouble', () => {
     if (!opened.ok) throw new Error(opened.error.message)
     const value = randomFillSync(new Uint8Array(100_000))
     let ended = false
-    void full.exited.then(() => { ended = true })
+    void full.exited.then(() => {
+      ended = true
+    })
     for (let i = 0; !ended && i < 1000; i += 1) {
       await write(opened.value, { kind: 'put', key: `big${i % 7}`, value }, performance.now() + TIMEOUT_MS)
     }
     expect((await full.exited).code).toBe(1)
-    expect(full.failure()).toMatchObject({ code: 'no-space', message: expect.stringContaining('no space left') as string })
+    expect(full.failure()).toMatchObject({
+      code: 'no-space',
+      message: expect.stringContaining('no space left') as string,
+    })
     await waitForLeader(cluster)
     await put(client, { after: 'the others go on' })
     await expect.poll(async () => reignOf(await cluster.agent('n1').observe()).role).toMatch(/^(leader|follower)$/)
@@ -217,17 +264,29 @@ describe('load', () => {
     const settings = { ratePerSecond: 100, valueBytes: 64, readShare: 0.5, clients: 4 }
     await waitForLeader(cluster)
     const begunMs = performance.now()
-    load.send({ kind: 'start-load', protocol: 'raft', members: cluster.plan.members, credentialsFile: clientCredentialsFile(cluster.plan), settings })
+    load.send({
+      kind: 'start-load',
+      protocol: 'raft',
+      members: cluster.plan.members,
+      credentialsFile: clientCredentialsFile(cluster.plan),
+      settings,
+    })
     const samples = () => load.messages.flatMap((message) => (message.kind === 'load-sample' ? [message.sample] : []))
-    const steady = await until('a steady sample', 30_000, () => samples().find(({ completed }) => completed >= 90 && completed < 120))
+    const steady = await until('a steady sample', 30_000, () =>
+      samples().find(({ completed }) => completed >= 90 && completed < 120),
+    )
     // A second after a stall makes up for it, but all together keep to the rate.
-    expect(samples().reduce((sum, { completed }) => sum + completed, 0) / ((performance.now() - begunMs) / 1000)).toBeLessThan(120)
+    expect(
+      samples().reduce((sum, { completed }) => sum + completed, 0) / ((performance.now() - begunMs) / 1000),
+    ).toBeLessThan(120)
     expect(steady.reads + steady.writes).toBe(steady.completed)
     expect(steady).toMatchObject({ errors: 0, unknownOutcomes: 0 })
     load.send({ kind: 'load-settings', settings: { ...settings, ratePerSecond: null, clients: 16 } })
     await until('full speed', 30_000, () => samples().some(({ completed }) => completed > 300))
     await Promise.all(['n1', 'n2', 'n3'].map((nodeId) => cluster.agent(nodeId).kill()))
-    await until('failures are counted', 30_000, () => samples().some(({ errors, unknownOutcomes }) => errors + unknownOutcomes > 0))
+    await until('failures are counted', 30_000, () =>
+      samples().some(({ errors, unknownOutcomes }) => errors + unknownOutcomes > 0),
+    )
     load.send({ kind: 'stop' })
     expect(await load.exited).toEqual({ code: 0, signal: null })
   })

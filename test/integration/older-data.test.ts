@@ -1,6 +1,7 @@
 /**
- * Data folders that older versions wrote open as they are: clusters, their data, settings, rules and history. Each lies in `data/` as a packed folder, named
- * after the commit that wrote it: an attached etcd, and a cluster of each protocol with thirty counted writes. Log files are cut after their last record.
+ * Data folders that older versions wrote open as they are: clusters, their data, settings, rules and history. Each lies
+ * in `data/` as a packed folder, named after the commit that wrote it: an attached etcd, and a cluster of each protocol
+ * with thirty counted writes. Log files are cut after their last record.
  */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, truncateSync } from 'node:fs'
@@ -19,7 +20,8 @@ const packed = (commit: string): string => fileURLToPath(new URL(`data/${commit}
 function unpack(commit: string): string {
   const folder = temporaryFolder()
   execFileSync('tar', ['-x', '-C', folder], { input: brotliDecompressSync(readFileSync(packed(commit))) })
-  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) if (/segment-\d+\.log$/.test(name)) truncateSync(path.join(folder, name), SEGMENT_BYTES)
+  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }))
+    if (/segment-\d+\.log$/.test(name)) truncateSync(path.join(folder, name), SEGMENT_BYTES)
   return folder
 }
 
@@ -31,12 +33,20 @@ test.each(['88e4d79', '80772ae', 'df58afe2'])('a data folder of %s', async (comm
   expect(clusters.map(({ name }) => name).sort()).toEqual(['Orders of the shop', 'PBFT', 'Paxos', 'Raft'])
   const orders = clusters.find(({ isManaged }) => !isManaged)
   expect(orders).toMatchObject({ name: 'Orders of the shop', critical: true, engine: 'etcd 3.4.23' })
-  expect(value(await client.call('engines.target', { clusterId: orders?.id ?? '' }))).toMatchObject({ secretsHeld: 'none', target: { endpoints: [expect.stringContaining('127.0.0.1:')] } })
+  expect(value(await client.call('engines.target', { clusterId: orders?.id ?? '' }))).toMatchObject({
+    secretsHeld: 'none',
+    target: { endpoints: [expect.stringContaining('127.0.0.1:')] },
+  })
   expect(value(await client.call('system.settings', {})).retentionDays).toBe(77)
-  expect(value(await client.call('health.rules', {})).find(({ code }) => code === 'replication-lag')?.limit?.value).toBe(4321)
+  expect(
+    value(await client.call('health.rules', {})).find(({ code }) => code === 'replication-lag')?.limit?.value,
+  ).toBe(4321)
   expect(value(await client.call('system.status', {})).notices).toEqual([])
 
-  if (commit === 'df58afe2') expect(value(await client.call('incidents.list', { clusterId: orders?.id ?? '', fromMs: 0, toMs: beforeMs, limit: 10 }))).toMatchObject([{ cause: 'refused' }])
+  if (commit === 'df58afe2')
+    expect(
+      value(await client.call('incidents.list', { clusterId: orders?.id ?? '', fromMs: 0, toMs: beforeMs, limit: 10 })),
+    ).toMatchObject([{ cause: 'refused' }])
 
   // Clusters that ran when the folder was written are started with the console.
   for (const { id } of clusters.filter(({ isManaged }) => isManaged)) {
@@ -44,7 +54,9 @@ test.each(['88e4d79', '80772ae', 'df58afe2'])('a data folder of %s', async (comm
     const operations = await clientOn(client, id)
     const count = value(await operations.get('count/w0', 20_000))
     expect(count === null ? null : utf8Decode(count)).toBe(String(WRITES))
-    expect(value(await operations.list('key/w0/', 1_000, 20_000)).pairs.filter(({ key }) => key.startsWith('key/w0/'))).toHaveLength(WRITES)
+    expect(
+      value(await operations.list('key/w0/', 1_000, 20_000)).pairs.filter(({ key }) => key.startsWith('key/w0/')),
+    ).toHaveLength(WRITES)
     expect(value(await client.call('history.extent', { clusterId: id })).fromMs).toBeLessThan(beforeMs)
   }
   // What belongs to attached clusters is on the one list now.

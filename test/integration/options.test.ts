@@ -1,63 +1,104 @@
-/** The options of running clusters are changed member by member, with real processes, through the console: nothing acknowledged is lost, and they stay. */
+/**
+ * The options of running clusters are changed member by member, with real processes, through the console: nothing
+ * acknowledged is lost, and they stay.
+ */
 import { expect, test } from 'vitest'
 import { isUnderWay, type Operation } from '../../src/contract/operations'
 import type { ProtocolName } from '../../src/core/machine'
 import type { ClusterState } from '../../src/core/observe'
 import type { ConsoleClient } from '../../src/wire/client'
-import { clientOn, createCluster, derivationOf, eventsOf, leaderOf, momentOf, startCalmConsole, startConsole, stateOf, untilLevel, untilState, value } from './support/console'
+import {
+  clientOn,
+  createCluster,
+  derivationOf,
+  eventsOf,
+  leaderOf,
+  momentOf,
+  startCalmConsole,
+  startConsole,
+  stateOf,
+  untilLevel,
+  untilState,
+  value,
+} from './support/console'
 import { temporaryFolder } from './support/folders'
 import { expectKept, progress, startWriters } from './support/soundness'
 import { until } from './support/until'
 
-const settled = (console: ConsoleClient, clusterId: string): Promise<Operation> => until('the change has ended', 60_000, async () => {
-  const { operation } = await stateOf(console, clusterId)
-  return operation === null || isUnderWay(operation) ? undefined : operation
-})
-const entriesOf = async (console: ConsoleClient, clusterId: string) => (await stateOf(console, clusterId)).nodes.map(({ runsWith }) => runsWith?.snapshotAfterEntries ?? null)
+const settled = (console: ConsoleClient, clusterId: string): Promise<Operation> =>
+  until('the change has ended', 60_000, async () => {
+    const { operation } = await stateOf(console, clusterId)
+    return operation === null || isUnderWay(operation) ? undefined : operation
+  })
+const entriesOf = async (console: ConsoleClient, clusterId: string) =>
+  (await stateOf(console, clusterId)).nodes.map(({ runsWith }) => runsWith?.snapshotAfterEntries ?? null)
 
-test.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])('a cluster of %s under load takes snapshots more often, without a stop and without a loss, and over restarts of the console', async (protocol) => {
-  const directory = temporaryFolder()
-  const { client, service } = await startCalmConsole(directory)
-  const { id, leader: before } = await createCluster(client, 3, 'Story', protocol)
-  const writers = await startWriters(await clientOn(client, id))
-  await progress(writers, 40)
-  expect(await entriesOf(client, id)).toEqual([100_000, 100_000, 100_000])
+test.each(['raft', 'paxos'] as const satisfies readonly ProtocolName[])(
+  'a cluster of %s under load takes snapshots more often, without a stop and without a loss, and over restarts of the console',
+  async (protocol) => {
+    const directory = temporaryFolder()
+    const { client, service } = await startCalmConsole(directory)
+    const { id, leader: before } = await createCluster(client, 3, 'Story', protocol)
+    const writers = await startWriters(await clientOn(client, id))
+    await progress(writers, 40)
+    expect(await entriesOf(client, id)).toEqual([100_000, 100_000, 100_000])
 
-  const plan = value(await client.call('sandbox.setOptions', { clusterId: id, options: { snapshotAfterEntries: 100, forwarding: true } }))
-  expect(plan.restarts.map(({ nodeId, leads }) => ({ nodeId, leads })).at(-1)).toEqual({ nodeId: before, leads: true })
-  const seen = new Set<ClusterState>()
-  let fewestBeyondQuorum = Number.POSITIVE_INFINITY
-  const watching = { stop: false }
-  const watched = (async () => {
-    while (!watching.stop) {
-      const { state, margin, sentence } = await derivationOf(client, id)
-      // While leadership is handed on nobody leads for a moment, and all members are there.
-      if (state !== 'no-quorum' || sentence.rest?.[0]?.key !== 'leads.undecided') seen.add(state)
-      fewestBeyondQuorum = Math.min(fewestBeyondQuorum, margin.answering - margin.needed)
-      await new Promise((resolve) => setTimeout(resolve, 20))
-    }
-  })()
-  expect(await settled(client, id)).toMatchObject({ phase: 'done', failure: null, steps: [{ step: 'done' }, { step: 'done' }, { nodeId: before, step: 'done' }] })
-  watching.stop = true
-  await watched
-  expect([...seen]).not.toContain('no-quorum')
-  expect(fewestBeyondQuorum).toBe(0)
-  expect(await entriesOf(client, id)).toEqual([100, 100, 100])
-  expect((await stateOf(client, id)).nodes.map(({ restarts }) => restarts)).toEqual([1, 1, 1])
-  expect(leaderOf(await untilState(client, id, 'quorate'))).not.toBe(before)
-  await progress(writers, 200)
-  await until('each member has taken a snapshot', 30_000, async () => (await momentOf(client, id)).observations.every(({ extras }) => Number(extras['snapshotIndex']) > 0))
-  await expectKept(writers)
-  const events = await eventsOf(client, { clusterId: id, kinds: ['operation-options-changed'] })
-  expect(events.map(({ sentence }) => sentence.key).reverse()).toEqual(['event.options-begun', 'event.options-member', 'event.options-member', 'event.options-member', 'event.options-done'])
+    const plan = value(
+      await client.call('sandbox.setOptions', {
+        clusterId: id,
+        options: { snapshotAfterEntries: 100, forwarding: true },
+      }),
+    )
+    expect(plan.restarts.map(({ nodeId, leads }) => ({ nodeId, leads })).at(-1)).toEqual({
+      nodeId: before,
+      leads: true,
+    })
+    const seen = new Set<ClusterState>()
+    let fewestBeyondQuorum = Number.POSITIVE_INFINITY
+    const watching = { stop: false }
+    const watched = (async () => {
+      while (!watching.stop) {
+        const { state, margin, sentence } = await derivationOf(client, id)
+        // While leadership is handed on nobody leads for a moment, and all members are there.
+        if (state !== 'no-quorum' || sentence.rest?.[0]?.key !== 'leads.undecided') seen.add(state)
+        fewestBeyondQuorum = Math.min(fewestBeyondQuorum, margin.answering - margin.needed)
+        await new Promise((resolve) => setTimeout(resolve, 20))
+      }
+    })()
+    expect(await settled(client, id)).toMatchObject({
+      phase: 'done',
+      failure: null,
+      steps: [{ step: 'done' }, { step: 'done' }, { nodeId: before, step: 'done' }],
+    })
+    watching.stop = true
+    await watched
+    expect([...seen]).not.toContain('no-quorum')
+    expect(fewestBeyondQuorum).toBe(0)
+    expect(await entriesOf(client, id)).toEqual([100, 100, 100])
+    expect((await stateOf(client, id)).nodes.map(({ restarts }) => restarts)).toEqual([1, 1, 1])
+    expect(leaderOf(await untilState(client, id, 'quorate'))).not.toBe(before)
+    await progress(writers, 200)
+    await until('each member has taken a snapshot', 30_000, async () =>
+      (await momentOf(client, id)).observations.every(({ extras }) => Number(extras['snapshotIndex']) > 0),
+    )
+    await expectKept(writers)
+    const events = await eventsOf(client, { clusterId: id, kinds: ['operation-options-changed'] })
+    expect(events.map(({ sentence }) => sentence.key).reverse()).toEqual([
+      'event.options-begun',
+      'event.options-member',
+      'event.options-member',
+      'event.options-member',
+      'event.options-done',
+    ])
 
-  client.close()
-  await service.stop()
-  const again = await startConsole(directory)
-  await untilState(again.client, id, 'quorate')
-  expect(await entriesOf(again.client, id)).toEqual([100, 100, 100])
-  expect((await stateOf(again.client, id)).options).toMatchObject({ forwarding: true, snapshotAfterEntries: 100 })
-})
+    client.close()
+    await service.stop()
+    const again = await startConsole(directory)
+    await untilState(again.client, id, 'quorate')
+    expect(await entriesOf(again.client, id)).toEqual([100, 100, 100])
+    expect((await stateOf(again.client, id)).options).toMatchObject({ forwarding: true, snapshotAfterEntries: 100 })
+  },
+)
 
 test('whom a cluster prefers leads once all members know it, after failures too; one that comes back takes nothing over by itself', async () => {
   const { client } = await startCalmConsole()
@@ -65,13 +106,20 @@ test('whom a cluster prefers leads once all members know it, after failures too;
   const writers = await startWriters(await clientOn(client, id))
   const [first = '', second = ''] = ['n1', 'n2', 'n3'].filter((nodeId) => nodeId !== before)
   // A name that is no member stands before them all and disturbs nobody.
-  expect(value(await client.call('sandbox.setOptions', { clusterId: id, options: { prefer: ['n8', first, second] } })).changes).toEqual([{ option: 'prefer', from: [], to: ['n8', first, second] }])
+  expect(
+    value(await client.call('sandbox.setOptions', { clusterId: id, options: { prefer: ['n8', first, second] } }))
+      .changes,
+  ).toEqual([{ option: 'prefer', from: [], to: ['n8', first, second] }])
   expect(await settled(client, id)).toMatchObject({ phase: 'done' })
-  const leads = (nodeId: string) => until(`${nodeId} leads`, 30_000, async () => {
-    const { leader } = await derivationOf(client, id)
-    return 'value' in leader && leader.value === nodeId
-  })
-  /** Only members that are level can be chosen by preference: one that is too far behind neither wins an election nor is handed the lead. */
+  const leads = (nodeId: string) =>
+    until(`${nodeId} leads`, 30_000, async () => {
+      const { leader } = await derivationOf(client, id)
+      return 'value' in leader && leader.value === nodeId
+    })
+  /**
+   * Only members that are level can be chosen by preference: one that is too far behind neither wins an election nor is
+   * handed the lead.
+   */
   const pause = async () => {
     await Promise.all(writers.map((writer) => writer.stop()))
     await untilLevel(client, id, 3)

@@ -9,8 +9,11 @@ import { until } from './support/until'
 
 const stateInSystem = (pid: number): string => /\) (\S)/.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1] ?? '?'
 
-/** Grows with each process that this one has waited for: the page faults of its children (proc_pid_stat(5), cminflt). */
-const askedBy = (pid: number): string => /\) (.*)/.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1]?.split(' ')[8] ?? '0'
+/**
+ * Grows with each process that this one has waited for: the page faults of its children (proc_pid_stat(5), cminflt).
+ */
+const askedBy = (pid: number): string =>
+  /\) (.*)/.exec(readFileSync(`/proc/${pid}/stat`, 'utf8'))?.[1]?.split(' ')[8] ?? '0'
 const isShell = (pid: number): boolean => {
   try {
     return readFileSync(`/proc/${pid}/comm`, 'utf8').trim() === 'sh'
@@ -53,8 +56,11 @@ describe.skipIf(process.platform !== 'linux')('no process outlives the console',
     const { serve, pids } = await running()
     const reaper = pids.find(isShell) ?? 0
     process.kill(reaper, 'SIGKILL')
-    const next = await until('another reaper', 30_000, () => childrenOf(serve.pid).find((pid) => !pids.includes(pid) && isShell(pid)))
-    // It asks a process of its own about each node on the list, and has read the list once it sleeps and has asked about all of them.
+    const next = await until('another reaper', 30_000, () =>
+      childrenOf(serve.pid).find((pid) => !pids.includes(pid) && isShell(pid)),
+    )
+    // It asks a process of its own about each node on the list, and has read the list once it sleeps and has asked
+    // about all of them.
     let asked = ''
     await until('the reaper to wait', 30_000, () => {
       const before = asked

@@ -24,40 +24,52 @@ test('tentative execution: the primary killed with -9 under load, again and agai
     await Promise.all([back, progress(writers, 5)])
   }
   await progress(writers, 20)
-  const confirmed = async () => (await cluster.observeAll()).map(({ extras }) => Number(extras['tentativeConfirmed'] ?? 0))
+  const confirmed = async () =>
+    (await cluster.observeAll()).map(({ extras }) => Number(extras['tentativeConfirmed'] ?? 0))
   await expect.poll(async () => (await confirmed()).filter((count) => count > 0).length).toBeGreaterThanOrEqual(3)
   await expectSound(cluster, writers)
 })
 
 describe('a liar among four', () => {
-  const lies: readonly (readonly [Behaviour, string])[] = [['equivocate', 'primary'], ['forge', 'primary'], ['silent', 'primary'], ['equivocate', 'backup'], ['forge', 'backup']]
-  test.each(lies)('that does %s as %s: everything is acknowledged and agreed on, and its answers are outvoted', async (behaviour, role) => {
-    const cluster = await testCluster(4, { protocol: 'pbft' })
-    const { client, writers } = await writersOn(cluster)
-    await progress(writers, 20)
-    // A busy machine may have changed the view by now.
-    const { nodeId: primary } = await waitForLeader(cluster)
-    const liar = role === 'primary' ? primary : primary === 'n3' ? 'n1' : 'n3'
-    cluster.agent(liar).send({ kind: 'behave', behaviour })
-    await progress(writers, 60, 60_000)
-    if (behaviour !== 'silent') {
-      await until('a wrong answer that did not count', 30_000, () => (client.cluster.outvoted().get(liar) ?? 0) > 0)
-      expect([...client.cluster.outvoted().keys()]).toEqual([liar])
-    }
-    if (behaviour === 'equivocate' && role === 'primary') {
-      // The honest ones compare what they were told, and say so; nobody else is accused by an honest one.
-      const accusing = await until('an alarm of an honest replica', 30_000, async () => {
-        const alarms = (await cluster.observeAll([liar])).flatMap((each) => each.alarms)
-        return alarms.length > 0 ? alarms : undefined
-      })
-      expect(new Set(accusing.map(({ code, about }) => `${code} ${about ?? ''}`))).toEqual(new Set([`misbehaviour ${liar}`]))
-    }
-    const honest = (await cluster.observeAll([liar])).map((each) => Number(each.extras['entriesApplied']))
-    expect(Math.min(...honest)).toBeGreaterThan(0)
-    cluster.agent(liar).send({ kind: 'behave', behaviour: 'honest' })
-    await progress(writers, 20)
-    await expectSound(cluster, writers)
-  })
+  const lies: readonly (readonly [Behaviour, string])[] = [
+    ['equivocate', 'primary'],
+    ['forge', 'primary'],
+    ['silent', 'primary'],
+    ['equivocate', 'backup'],
+    ['forge', 'backup'],
+  ]
+  test.each(lies)(
+    'that does %s as %s: everything is acknowledged and agreed on, and its answers are outvoted',
+    async (behaviour, role) => {
+      const cluster = await testCluster(4, { protocol: 'pbft' })
+      const { client, writers } = await writersOn(cluster)
+      await progress(writers, 20)
+      // A busy machine may have changed the view by now.
+      const { nodeId: primary } = await waitForLeader(cluster)
+      const liar = role === 'primary' ? primary : primary === 'n3' ? 'n1' : 'n3'
+      cluster.agent(liar).send({ kind: 'behave', behaviour })
+      await progress(writers, 60, 60_000)
+      if (behaviour !== 'silent') {
+        await until('a wrong answer that did not count', 30_000, () => (client.cluster.outvoted().get(liar) ?? 0) > 0)
+        expect([...client.cluster.outvoted().keys()]).toEqual([liar])
+      }
+      if (behaviour === 'equivocate' && role === 'primary') {
+        // The honest ones compare what they were told, and say so; nobody else is accused by an honest one.
+        const accusing = await until('an alarm of an honest replica', 30_000, async () => {
+          const alarms = (await cluster.observeAll([liar])).flatMap((each) => each.alarms)
+          return alarms.length > 0 ? alarms : undefined
+        })
+        expect(new Set(accusing.map(({ code, about }) => `${code} ${about ?? ''}`))).toEqual(
+          new Set([`misbehaviour ${liar}`]),
+        )
+      }
+      const honest = (await cluster.observeAll([liar])).map((each) => Number(each.extras['entriesApplied']))
+      expect(Math.min(...honest)).toBeGreaterThan(0)
+      cluster.agent(liar).send({ kind: 'behave', behaviour: 'honest' })
+      await progress(writers, 20)
+      await expectSound(cluster, writers)
+    },
+  )
 })
 
 test('two liars among seven, one of them the primary: everything is acknowledged and agreed on', async () => {
@@ -67,7 +79,9 @@ test('two liars among seven, one of them the primary: everything is acknowledged
   cluster.agent('n1').send({ kind: 'behave', behaviour: 'equivocate' })
   cluster.agent('n4').send({ kind: 'behave', behaviour: 'forge' })
   await progress(writers, 30, 60_000)
-  await until('wrong answers that did not count', 30_000, () => ['n1', 'n4'].every((liar) => (client.cluster.outvoted().get(liar) ?? 0) > 0))
+  await until('wrong answers that did not count', 30_000, () =>
+    ['n1', 'n4'].every((liar) => (client.cluster.outvoted().get(liar) ?? 0) > 0),
+  )
   expect([...client.cluster.outvoted().keys()].sort()).toEqual(['n1', 'n4'])
   for (const liar of ['n1', 'n4']) cluster.agent(liar).send({ kind: 'behave', behaviour: 'honest' })
   await progress(writers, 10, 60_000)
@@ -77,21 +91,35 @@ test('two liars among seven, one of them the primary: everything is acknowledged
 test('a client that believes one member is refused, in words', async () => {
   const cluster = await testCluster(4, { protocol: 'pbft' })
   const client = createClient({ credentials: clientCredentials(cluster.plan), members: cluster.plan.members })
-  onTestFinished(() => { client.close() })
+  onTestFinished(() => {
+    client.close()
+  })
   const opened = await client.openSession(4_000)
-  expect(opened).toMatchObject({ ok: false, error: { message: expect.stringContaining('its group runs pbft') as string } })
+  expect(opened).toMatchObject({
+    ok: false,
+    error: { message: expect.stringContaining('its group runs pbft') as string },
+  })
 })
 
 test('a client that does not sign, or signs with another key, is refused at once', async () => {
   const cluster = await testCluster(4, { protocol: 'pbft' })
   const strange = commandSigner(generateKeyPairSync('ed25519').privateKey)
   for (const signCommand of [(command: Uint8Array) => command, ownCommand, strange]) {
-    const client = createClient({ credentials: clientCredentials(cluster.plan), members: cluster.plan.members, protocol: 'pbft', signCommand })
-    onTestFinished(() => { client.close() })
+    const client = createClient({
+      credentials: clientCredentials(cluster.plan),
+      members: cluster.plan.members,
+      protocol: 'pbft',
+      signCommand,
+    })
+    onTestFinished(() => {
+      client.close()
+    })
     expect(await client.openSession(30_000)).toMatchObject({ ok: false, error: { code: 'refused' } })
   }
   const known = clientOf(cluster)
-  onTestFinished(() => { known.close() })
+  onTestFinished(() => {
+    known.close()
+  })
   expect(await known.openSession(30_000)).toMatchObject({ ok: true })
 })
 
@@ -105,15 +133,22 @@ test('a group from before clients signed goes on without', async () => {
 test('a single replica serves, and a node without its key does not start and says why', async () => {
   const cluster = await testCluster(1, { protocol: 'pbft' })
   const client = clientOf(cluster)
-  onTestFinished(() => { client.close() })
+  onTestFinished(() => {
+    client.close()
+  })
   const session = await client.openSession(30_000)
   if (!session.ok) throw new Error(session.error.message)
-  expect(await write(session.value, { kind: 'put', key: 'a', value: utf8Encode('1') }, performance.now() + 30_000)).toEqual({ kind: 'done' })
+  expect(
+    await write(session.value, { kind: 'put', key: 'a', value: utf8Encode('1') }, performance.now() + 30_000),
+  ).toEqual({ kind: 'done' })
   const key = path.join(cluster.plan.directoryOf('n1'), 'signing-key.pem')
   expect(statSync(key).mode & 0o777).toBe(0o600)
   await cluster.agent('n1').kill()
   rmSync(key)
   const again = cluster.launch('n1')
   expect((await again.exited).code).toBe(1)
-  expect(again.failure()).toMatchObject({ code: 'bad-start', message: expect.stringContaining('its key file is missing') as string })
+  expect(again.failure()).toMatchObject({
+    code: 'bad-start',
+    message: expect.stringContaining('its key file is missing') as string,
+  })
 })

@@ -2,11 +2,23 @@ import { existsSync, readdirSync, statSync } from 'node:fs'
 import path from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { LOAD_DEFAULTS, type LoadState } from '../../src/contract/load'
-import { CALM, createCluster, derivationOf, isAlive, leaderOf, startConsole, stateOf, untilState, untilSucceeded, value } from './support/console'
+import {
+  CALM,
+  createCluster,
+  derivationOf,
+  isAlive,
+  leaderOf,
+  startConsole,
+  stateOf,
+  untilState,
+  untilSucceeded,
+  value,
+} from './support/console'
 import { temporaryFolder } from './support/folders'
 import { until } from './support/until'
 
-const termOf = (derivation: Awaited<ReturnType<typeof derivationOf>>): bigint => ('value' in derivation.fence ? derivation.fence.value.value : 0n)
+const termOf = (derivation: Awaited<ReturnType<typeof derivationOf>>): bigint =>
+  'value' in derivation.fence ? derivation.fence.value.value : 0n
 
 describe('a local cluster', () => {
   it('is created by the first start on a fresh folder, elects a leader, and survives a kill of it', async () => {
@@ -55,7 +67,9 @@ describe('a local cluster', () => {
     const pids = (await stateOf(first.client, runs.id)).nodes.map((node) => node.pid ?? 0)
     const term = termOf(await derivationOf(first.client, runs.id))
     value(await first.client.call('clusters.zone', { clusterId: runs.id, nodeId: 'n2', zone: 'rack b' }))
-    expect(await first.client.call('clusters.zone', { clusterId: runs.id, nodeId: 'n9', zone: 'rack b' })).toMatchObject({ error: { code: 'not-found' } })
+    expect(
+      await first.client.call('clusters.zone', { clusterId: runs.id, nodeId: 'n9', zone: 'rack b' }),
+    ).toMatchObject({ error: { code: 'not-found' } })
     const startedAtMs = performance.now()
     await first.service.stop()
     expect(performance.now() - startedAtMs).toBeLessThan(5_000)
@@ -64,7 +78,11 @@ describe('a local cluster', () => {
     const second = await startConsole(folder)
     expect(value(await second.client.call('clusters.list', {})).map((each) => each.name)).toEqual(['Runs', 'Rests'])
     expect(termOf(await untilState(second.client, runs.id, 'quorate'))).toBeGreaterThan(term)
-    expect((await derivationOf(second.client, runs.id)).topology.nodes.map(({ domain }) => domain)).toEqual([undefined, 'rack b', undefined])
+    expect((await derivationOf(second.client, runs.id)).topology.nodes.map(({ domain }) => domain)).toEqual([
+      undefined,
+      'rack b',
+      undefined,
+    ])
     await untilState(second.client, rests.id, 'stopped')
     expect(statSync(path.join(folder, 'sandboxes', runs.id)).mode & 0o777).toBe(0o700)
   })
@@ -80,8 +98,12 @@ describe('a local cluster', () => {
     const folder = temporaryFolder()
     const { client } = await startConsole(folder)
     const { id: clusterId } = await createCluster(client, 1, 'Short lived')
-    expect(await client.call('sandbox.create', { name: 'short LIVED', nodes: 1 })).toMatchObject({ error: { code: 'name-taken' } })
-    expect(await client.call('sandbox.delete', { clusterId, name: 'short lived' })).toMatchObject({ error: { code: 'name-mismatch' } })
+    expect(await client.call('sandbox.create', { name: 'short LIVED', nodes: 1 })).toMatchObject({
+      error: { code: 'name-taken' },
+    })
+    expect(await client.call('sandbox.delete', { clusterId, name: 'short lived' })).toMatchObject({
+      error: { code: 'name-mismatch' },
+    })
     value(await client.call('sandbox.delete', { clusterId, name: 'Short lived' }))
     expect(value(await client.call('clusters.list', {}))).toEqual([])
     expect(readdirSync(path.join(folder, 'sandboxes'))).toEqual([])
@@ -94,7 +116,9 @@ describe('a local cluster', () => {
     const victim = (await stateOf(client, clusterId)).nodes[0]
     process.kill(victim?.pid ?? 0, 'SIGKILL')
     await untilState(client, clusterId, 'at-risk')
-    const dead = await until('its end to be seen', 30_000, async () => (await stateOf(client, clusterId)).nodes.find(({ pid }) => pid === null))
+    const dead = await until('its end to be seen', 30_000, async () =>
+      (await stateOf(client, clusterId)).nodes.find(({ pid }) => pid === null),
+    )
     expect(dead).toMatchObject({ nodeId: 'n1', state: 'killed' })
     expect(dead.reason).toContain('from outside')
     expect(existsSync(victim?.directory ?? '')).toBe(true)

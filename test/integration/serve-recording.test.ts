@@ -18,12 +18,31 @@ describe('what the console records', () => {
     let alerts: readonly AlertState[] = []
     client.open('health.watch', {}, (each) => void (alerts = each))
     value(await client.call('sandbox.node', { clusterId, nodeId: leader, action: 'kill' }))
-    const fired = await until('an alert about the dead node', 30_000, () => alerts.find((each) => each.code === 'node-failed' && each.phase === 'firing' && each.clusterId === clusterId && each.nodeId === leader))
-    await expect.poll(() => first.notified.some((each) => each.clusterId === clusterId && each.title === 'Observed')).toBe(true)
+    const fired = await until('an alert about the dead node', 30_000, () =>
+      alerts.find(
+        (each) =>
+          each.code === 'node-failed' &&
+          each.phase === 'firing' &&
+          each.clusterId === clusterId &&
+          each.nodeId === leader,
+      ),
+    )
+    await expect
+      .poll(() => first.notified.some((each) => each.clusterId === clusterId && each.title === 'Observed'))
+      .toBe(true)
     await expect.poll(() => badges.at(-1)).toMatchObject({ worst: 'at-risk' })
     expect(badges.at(-1)?.firing).toBeGreaterThan(0)
     const kinds = (await eventsOf(client)).map((event) => event.kind)
-    for (const kind of ['console-started', 'operation-cluster-created', 'operation-cluster-started', 'fault-injected', 'node-down', 'leader-elected', 'alert-fired']) expect(kinds).toContain(kind)
+    for (const kind of [
+      'console-started',
+      'operation-cluster-created',
+      'operation-cluster-started',
+      'fault-injected',
+      'node-down',
+      'leader-elected',
+      'alert-fired',
+    ])
+      expect(kinds).toContain(kind)
     const killedAtMs = Date.now()
     await first.service.stop()
 
@@ -46,12 +65,24 @@ describe('what the console records', () => {
     const { id: clusterId } = await createCluster(client, 3)
     value(await client.call('load.start', { clusterId, settings: LOAD_DEFAULTS }))
     await until('samples', 30_000, async () => {
-      const { series } = value(await client.call('history.series', {
-        clusterId, metrics: ['up', 'committed-index', 'lag-entries', 'link-rtt-ms', 'load-operations-per-second', 'load-p99-ms'], nodeIds: null, fromMs: 0, toMs: Date.now() + 1_000, pointsMax: 100,
-      }))
+      const { series } = value(
+        await client.call('history.series', {
+          clusterId,
+          metrics: ['up', 'committed-index', 'lag-entries', 'link-rtt-ms', 'load-operations-per-second', 'load-p99-ms'],
+          nodeIds: null,
+          fromMs: 0,
+          toMs: Date.now() + 1_000,
+          pointsMax: 100,
+        }),
+      )
       const named = new Set(series.map(({ key }) => `${key.nodeId} ${key.metric}`))
-      return ['n1 up', 'n2 committed-index', 'load load-operations-per-second', 'load load-p99-ms'].every((each) => named.has(each))
-        && [...named].some((each) => each.endsWith('lag-entries')) && [...named].some((each) => each.endsWith('link-rtt-ms'))
+      return (
+        ['n1 up', 'n2 committed-index', 'load load-operations-per-second', 'load load-p99-ms'].every((each) =>
+          named.has(each),
+        ) &&
+        [...named].some((each) => each.endsWith('lag-entries')) &&
+        [...named].some((each) => each.endsWith('link-rtt-ms'))
+      )
     })
   })
 
@@ -67,7 +98,8 @@ describe('what the console records', () => {
     expect(notified).toEqual([])
     const kinds = (await eventsOf(client)).map((event) => event.kind)
     expect(kinds).toContain('operation-cluster-stopped')
-    for (const kind of ['node-down', 'quorum-lost', 'leader-lost', 'fault-node-ended']) expect(kinds).not.toContain(kind)
+    for (const kind of ['node-down', 'quorum-lost', 'leader-lost', 'fault-node-ended'])
+      expect(kinds).not.toContain(kind)
     await untilState(client, clusterId, 'stopped')
   })
 })
@@ -78,10 +110,16 @@ describe('secrets', () => {
     const { client, logged } = await startConsole(folder)
     const canary = 'canary-b7d1f3'
     const pem = `-----BEGIN PRIVATE KEY-----\n${canary}\n-----END PRIVATE KEY-----`
-    const target = { endpoints: ['127.0.0.1:1'], tls: { ca: null, certificate: pem, key: pem, serverName: null }, auth: { user: 'root', password: canary } }
+    const target = {
+      endpoints: ['127.0.0.1:1'],
+      tls: { ca: null, certificate: pem, key: pem, serverName: null },
+      auth: { user: 'root', password: canary },
+    }
     const answers = [
-      await client.call('engines.probe', { target }), await client.call('engines.attach', { name: 'Secret', target }),
-      await client.call('engines.attach', { name: '', target }), await client.call('engines.attach', { name: 'x', target: { ...target, endpoints: [canary] } }),
+      await client.call('engines.probe', { target }),
+      await client.call('engines.attach', { name: 'Secret', target }),
+      await client.call('engines.attach', { name: '', target }),
+      await client.call('engines.attach', { name: 'x', target: { ...target, endpoints: [canary] } }),
     ]
     expect(answers.slice(1).map((each) => each.ok)).toEqual([false, false, false])
     expect(JSON.stringify(answers) + logged.join()).not.toContain(canary)
@@ -104,11 +142,16 @@ describe('files that cannot be used', () => {
     writeFileSync(path.join(folder, 'settings.json'), rubbish)
     const { client } = await startConsole(folder)
     const status = value(await client.call('system.status', {}))
-    expect(status.notices.map((each) => each.sentence.key).sort()).toEqual(['notice.history.set-aside-corrupt', 'notice.settings-set-aside'])
+    expect(status.notices.map((each) => each.sentence.key).sort()).toEqual([
+      'notice.history.set-aside-corrupt',
+      'notice.settings-set-aside',
+    ])
     expect(status.databaseBytes).toBeGreaterThan(0)
     expect(value(await client.call('clusters.list', {}))).toMatchObject([{ id: clusterId, name: 'Survivor' }])
     await untilState(client, clusterId, 'quorate')
-    const aside = readdirSync(folder).filter((name) => /^(history\.db|settings\.json)\../.test(name) && !/-(wal|shm)$/.test(name))
+    const aside = readdirSync(folder).filter(
+      (name) => /^(history\.db|settings\.json)\../.test(name) && !/-(wal|shm)$/.test(name),
+    )
     expect(aside.some((name) => readFileSync(path.join(folder, name), 'utf8') === rubbish)).toBe(true)
     for (const notice of status.notices) value(await client.call('system.dismiss', { noticeId: notice.id }))
     expect(value(await client.call('system.status', {})).notices).toEqual([])
@@ -122,7 +165,9 @@ describe('files that cannot be used', () => {
     writeFileSync(path.join(folder, 'clusters.json'), rubbish)
     const { client } = await startConsole(folder)
     expect(value(await client.call('clusters.list', {}))).toMatchObject([{ id: clusterId, name: 'Found again' }])
-    expect(value(await client.call('system.status', {})).notices.map((each) => each.sentence.key)).toContain('notice.clusters-set-aside')
+    expect(value(await client.call('system.status', {})).notices.map((each) => each.sentence.key)).toContain(
+      'notice.clusters-set-aside',
+    )
   })
 
   it('a file that belongs to somebody else is a clear failure that leaves no lock behind', async () => {
@@ -136,7 +181,10 @@ describe('files that cannot be used', () => {
   it('a database module that cannot be loaded costs the history, nothing else', async () => {
     const { client } = await startConsole(temporaryFolder(), { nativeBinding: '/nowhere/better_sqlite3.node' })
     const { id: clusterId } = await createCluster(client, 1)
-    expect(value(await client.call('system.status', {}))).toMatchObject({ databaseBytes: null, notices: [{ sentence: { key: 'notice.history.no-database' }, dismissible: false }] })
+    expect(value(await client.call('system.status', {}))).toMatchObject({
+      databaseBytes: null,
+      notices: [{ sentence: { key: 'notice.history.no-database' }, dismissible: false }],
+    })
     expect(await client.call('history.extent', { clusterId })).toMatchObject({ error: { code: 'unavailable' } })
   })
 })

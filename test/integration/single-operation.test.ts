@@ -1,4 +1,7 @@
-/** An operation without a session, on real nodes: it costs one entry of the log, and takes effect once however often it is sent. */
+/**
+ * An operation without a session, on real nodes: it costs one entry of the log, and takes effect once however often it
+ * is sent.
+ */
 import net, { type AddressInfo } from 'node:net'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { isUnknown } from '../../src/core/observation'
@@ -19,7 +22,9 @@ async function startRelay(to: number) {
     const pair = [near, far] as const
     pairs.add(pair)
     near.on('data', (bytes) => far.write(bytes))
-    far.on('data', (bytes) => { if (!isHeld) near.write(bytes) })
+    far.on('data', (bytes) => {
+      if (!isHeld) near.write(bytes)
+    })
     for (const each of pair) {
       each.on('error', () => undefined)
       each.on('close', () => {
@@ -32,15 +37,33 @@ async function startRelay(to: number) {
     isHeld = false
     for (const [near] of pairs) near.destroy()
   }
-  await new Promise<void>((resolve) => { server.listen(0, '127.0.0.1', resolve) })
-  onTestFinished(() => { server.close(); cut() })
-  return { port: (server.address() as AddressInfo).port, hold: () => { isHeld = true }, cut }
+  await new Promise<void>((resolve) => {
+    server.listen(0, '127.0.0.1', resolve)
+  })
+  onTestFinished(() => {
+    server.close()
+    cut()
+  })
+  return {
+    port: (server.address() as AddressInfo).port,
+    hold: () => {
+      isHeld = true
+    },
+    cut,
+  }
 }
 
 function clientAt({ plan }: ProcessCluster, port: number): Client {
   const signing = plan.signCommand === undefined ? {} : { signCommand: plan.signCommand }
-  const client = createClient({ credentials: clientCredentials(plan), protocol: plan.protocol ?? 'raft', members: plan.members.map((each) => ({ ...each, port })), ...signing })
-  onTestFinished(() => { client.close() })
+  const client = createClient({
+    credentials: clientCredentials(plan),
+    protocol: plan.protocol ?? 'raft',
+    members: plan.members.map((each) => ({ ...each, port })),
+    ...signing,
+  })
+  onTestFinished(() => {
+    client.close()
+  })
   return client
 }
 
@@ -70,7 +93,7 @@ describe.each(['raft', 'paxos', 'pbft'] as const)('an operation without a sessio
       run(operation)
     }
     const retried = addTo(client)
-    await until('the operation to be in the log', TIMEOUT_MS, async () => await entriesOf(cluster) > before + 3)
+    await until('the operation to be in the log', TIMEOUT_MS, async () => (await entriesOf(cluster)) > before + 3)
     relay.cut()
     expect(await retried).toEqual(answered(5))
     client.cluster.run = run

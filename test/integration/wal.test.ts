@@ -24,10 +24,16 @@ async function opened(directory: string): Promise<OpenedWal> {
 }
 
 const append = (wal: Wal, records: readonly LogRecord[]): Promise<Result<undefined, StorageFailureCode>> =>
-  new Promise((resolve) => { wal.append(records, resolve) })
-const close = (wal: Wal): Promise<void> => new Promise((resolve) => { wal.close(resolve) })
+  new Promise((resolve) => {
+    wal.append(records, resolve)
+  })
+const close = (wal: Wal): Promise<void> =>
+  new Promise((resolve) => {
+    wal.close(resolve)
+  })
 const record = (type: number, text: string): LogRecord => ({ type, payload: Buffer.from(text) })
-const texts = (records: Iterable<LogRecord>): string[] => [...records].map(({ type, payload }) => `${type}:${Buffer.from(payload).toString()}`)
+const texts = (records: Iterable<LogRecord>): string[] =>
+  [...records].map(({ type, payload }) => `${type}:${Buffer.from(payload).toString()}`)
 
 const copyOf = (base: string): string => {
   const directory = temporaryFolder()
@@ -44,7 +50,10 @@ function change(file: string, damage: (bytes: Buffer) => void): void {
 
 const markOf = (directory: string): string => path.join(directory, 'mark')
 
-/** A log of three flushes, closed; returns where each flush begins, where the last one ends, and the mark as it was before that. */
+/**
+ * A log of three flushes, closed; returns where each flush begins, where the last one ends, and the mark as it was
+ * before that.
+ */
 async function threeFlushes(directory: string): Promise<{ starts: number[]; end: number; markBefore: Buffer }> {
   const { wal } = await opened(directory)
   const starts: number[] = []
@@ -80,7 +89,9 @@ describe('a log that was closed', () => {
     const directory = temporaryFolder()
     const { wal } = await opened(directory)
     const written = Array.from({ length: 200 }, (_, i) => record(i % 256, 'x'.repeat(i) + i))
-    const locations = wal.append(written.slice(0, 100), () => { /* the second append ends later */ })
+    const locations = wal.append(written.slice(0, 100), () => {
+      /* the second append ends later */
+    })
     expect(texts([wal.read(locations[42] as number)])).toEqual(texts([written[42] as LogRecord]))
     expect(await append(wal, written.slice(100))).toEqual({ ok: true, value: undefined })
     expect(texts([wal.read(locations[42] as number)])).toEqual(texts([written[42] as LogRecord]))
@@ -98,12 +109,19 @@ describe('a log that was closed', () => {
     const { wal } = await opened(directory)
     let done = false
     const look = (): void => {
-      const segments = fs.readdirSync(directory).filter((name) => name.endsWith('.log')).sort()
+      const segments = fs
+        .readdirSync(directory)
+        .filter((name) => name.endsWith('.log'))
+        .sort()
       expect(segments).toEqual(segments.map((_name, i) => `segment-${String(i + 1).padStart(9, '0')}.log`))
       if (!done) setImmediate(look)
     }
     look()
-    for (let burst = 0; burst < 10; burst += 1) await append(wal, Array.from({ length: 1 + burst }, (_, i) => record(1, 'b'.repeat(1500) + i)))
+    for (let burst = 0; burst < 10; burst += 1)
+      await append(
+        wal,
+        Array.from({ length: 1 + burst }, (_, i) => record(1, 'b'.repeat(1500) + i)),
+      )
     done = true
     await close(wal)
     expect(await recoveredTexts(directory)).toHaveLength(55)
@@ -112,7 +130,10 @@ describe('a log that was closed', () => {
   test('closing finishes what was appended, new segments included', async () => {
     const directory = temporaryFolder()
     const { wal } = await opened(directory)
-    const appended = append(wal, Array.from({ length: 20 }, (_, i) => record(1, 'c'.repeat(1000) + i)))
+    const appended = append(
+      wal,
+      Array.from({ length: 20 }, (_, i) => record(1, 'c'.repeat(1000) + i)),
+    )
     await close(wal)
     expect(await appended).toMatchObject({ ok: true })
     expect(await recoveredTexts(directory)).toHaveLength(20)
@@ -128,26 +149,31 @@ describe('a log that was closed', () => {
   test('holds any sequence of appends, restarts included', async () => {
     const step = fc.oneof(
       fc.constant('restart' as const),
-      fc.array(fc.record({ type: fc.integer({ min: 0, max: 255 }), payload: fc.uint8Array({ maxLength: 1500 }) }), { maxLength: 6 }),
+      fc.array(fc.record({ type: fc.integer({ min: 0, max: 255 }), payload: fc.uint8Array({ maxLength: 1500 }) }), {
+        maxLength: 6,
+      }),
     )
-    await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
-      const directory = temporaryFolder()
-      const model: LogRecord[] = []
-      let { wal } = await opened(directory)
-      for (const each of steps) {
-        if (each === 'restart') {
-          await close(wal)
-          const again = await opened(directory)
-          expect(texts(again.recovered)).toEqual(texts(model))
-          wal = again.wal
-        } else {
-          model.push(...each)
-          await append(wal, each)
+    await fc.assert(
+      fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
+        const directory = temporaryFolder()
+        const model: LogRecord[] = []
+        let { wal } = await opened(directory)
+        for (const each of steps) {
+          if (each === 'restart') {
+            await close(wal)
+            const again = await opened(directory)
+            expect(texts(again.recovered)).toEqual(texts(model))
+            wal = again.wal
+          } else {
+            model.push(...each)
+            await append(wal, each)
+          }
         }
-      }
-      await close(wal)
-      expect(await recoveredTexts(directory)).toEqual(texts(model))
-    }), { numRuns: 40 })
+        await close(wal)
+        expect(await recoveredTexts(directory)).toEqual(texts(model))
+      }),
+      { numRuns: 40 },
+    )
   })
 })
 
@@ -175,7 +201,9 @@ describe('a torn tail', () => {
     for (let at = starts[2] as number; at < end; at += 1) {
       for (const mask of [0x01, 0x80, 0xff]) {
         const directory = copyOf(base)
-        change(path.join(directory, FIRST), (bytes) => { bytes[at] = (bytes[at] as number) ^ mask })
+        change(path.join(directory, FIRST), (bytes) => {
+          bytes[at] = (bytes[at] as number) ^ mask
+        })
         const read = await recoveredTexts(directory)
         const expected = ['7:first', '7:second']
         if (at >= padded && read.length === 3) expect(read).toEqual([...expected, '7:third and last'])
@@ -206,7 +234,9 @@ describe('a last flush that was durable', () => {
     // The last bytes of a record are padding, which carries no meaning.
     for (let at = starts[2] as number; at < end - 7; at += 1) {
       const flipped = copyOf(base)
-      change(path.join(flipped, FIRST), (bytes) => { bytes[at] = (bytes[at] as number) ^ 0x10 })
+      change(path.join(flipped, FIRST), (bytes) => {
+        bytes[at] = (bytes[at] as number) ^ 0x10
+      })
       expect(await recoveredTexts(flipped)).toBe('corrupt')
       const zeroed = copyOf(base)
       change(path.join(zeroed, FIRST), (bytes) => bytes.fill(0, at))
@@ -219,19 +249,27 @@ describe('a last flush that was durable', () => {
     const { wal } = await opened(directory)
     await append(wal, [record(1, 'durable')])
     const from = wal.bytesInUse()
-    const refuse = (): never => { throw Object.assign(new Error('the disk refuses'), { code: 'EIO' }) }
+    const refuse = (): never => {
+      throw Object.assign(new Error('the disk refuses'), { code: 'EIO' })
+    }
     const flushes = [
       vi.spyOn(fs, 'fdatasyncSync').mockImplementation(refuse),
-      vi.spyOn(fs, 'fdatasync').mockImplementation((_fd, done) => { process.nextTick(done, Object.assign(new Error('the disk refuses'), { code: 'EIO' })) }),
+      vi.spyOn(fs, 'fdatasync').mockImplementation((_fd, done) => {
+        process.nextTick(done, Object.assign(new Error('the disk refuses'), { code: 'EIO' }))
+      }),
     ]
     expect(await append(wal, [record(1, 'refused')])).toMatchObject({ ok: false, error: { code: 'disk-failed' } })
     await close(wal)
     for (const flush of flushes) flush.mockRestore()
     const written = vi.spyOn(fs, 'writeSync')
-    onTestFinished(() => { written.mockRestore() })
+    onTestFinished(() => {
+      written.mockRestore()
+    })
     expect(await recoveredTexts(directory)).toEqual(['1:durable', '1:refused'])
     const calls: readonly (readonly unknown[])[] = written.mock.calls
-    const rewritten = calls.filter(([, data, , , position]) => position === from && Buffer.isBuffer(data) && data.includes('refused'))
+    const rewritten = calls.filter(
+      ([, data, , , position]) => position === from && Buffer.isBuffer(data) && data.includes('refused'),
+    )
     expect(rewritten).toHaveLength(1)
   })
 })
@@ -279,7 +317,9 @@ describe('a log that is not all there', () => {
     const base = await lived()
     for (const slot of [0, 4096]) {
       const directory = copyOf(base)
-      change(markOf(directory), (bytes) => { bytes[slot + 9] = (bytes[slot + 9] as number) ^ 1 })
+      change(markOf(directory), (bytes) => {
+        bytes[slot + 9] = (bytes[slot + 9] as number) ^ 1
+      })
       expect(await recoveredTexts(directory)).toHaveLength(3)
     }
     change(markOf(base), (bytes) => bytes.fill(0))
@@ -319,13 +359,18 @@ describe('damage before the tail', () => {
     }
   })
 
-  test.each([['the first', 1], ['one in the middle', 2], ['the last that is sealed off', 3]])('%s segment missing', async (_name, missing) => {
+  test.each([
+    ['the first', 1],
+    ['one in the middle', 2],
+    ['the last that is sealed off', 3],
+  ])('%s segment missing', async (_name, missing) => {
     const directory = temporaryFolder()
     const { wal } = await opened(directory)
     for (let i = 0; i < 9; i += 1) await append(wal, [record(1, 'y'.repeat(1000) + i)])
     await close(wal)
     fs.unlinkSync(path.join(directory, `segment-00000000${missing}.log`))
-    for (const name of fs.readdirSync(directory)) if (name === 'segment-000000004.log') fs.unlinkSync(path.join(directory, name))
+    for (const name of fs.readdirSync(directory))
+      if (name === 'segment-000000004.log') fs.unlinkSync(path.join(directory, name))
     expect(await recoveredTexts(directory)).toBe('corrupt')
   })
 
@@ -344,7 +389,10 @@ describe('whose folder it is', () => {
   test('a folder of another cluster or node is refused and left alone', async () => {
     const directory = temporaryFolder()
     await threeFlushes(directory)
-    for (const other of [{ clusterId: 'c2', nodeId: 'n1' }, { clusterId: 'c1', nodeId: 'n2' }]) {
+    for (const other of [
+      { clusterId: 'c2', nodeId: 'n1' },
+      { clusterId: 'c1', nodeId: 'n2' },
+    ]) {
       const result = await open(directory, other)
       expect(result).toMatchObject({ ok: false, error: { code: 'wrong-folder' } })
     }
@@ -355,7 +403,9 @@ describe('whose folder it is', () => {
     const directory = temporaryFolder()
     const link = `${directory}-link`
     fs.symlinkSync(directory, link)
-    onTestFinished(() => { fs.unlinkSync(link) })
+    onTestFinished(() => {
+      fs.unlinkSync(link)
+    })
     const { wal } = await opened(directory)
     expect(await open(link)).toMatchObject({ ok: false, error: { code: 'in-use' } })
     await close(wal)
@@ -369,7 +419,8 @@ test.skipIf(!mayMount())('a full disk stops the log with no-space, and what was 
   const { wal } = await opened(directory)
   let acknowledged = 0
   let outcome = await append(wal, [record(1, 'z'.repeat(1000))])
-  for (; outcome.ok && acknowledged < 1000; acknowledged += 1) outcome = await append(wal, [record(1, 'z'.repeat(1000))])
+  for (; outcome.ok && acknowledged < 1000; acknowledged += 1)
+    outcome = await append(wal, [record(1, 'z'.repeat(1000))])
   expect(outcome).toMatchObject({ ok: false, error: { code: 'no-space' } })
   expect(await append(wal, [record(1, 'more')])).toMatchObject({ ok: false, error: { code: 'no-space' } })
   await close(wal)

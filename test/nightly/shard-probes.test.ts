@@ -1,4 +1,7 @@
-/** Sharded clusters keep their promises under faults, and so do transactions with and without shards. Histories stay in test-results/probes. */
+/**
+ * Sharded clusters keep their promises under faults, and so do transactions with and without shards. Histories stay in
+ * test-results/probes.
+ */
 import { mkdirSync } from 'node:fs'
 import path from 'node:path'
 import { expect, it } from 'vitest'
@@ -24,6 +27,21 @@ it.each(CASES)('$name is kept', async ({ name, cluster, flags }) => {
   const { id } = value(await client.call('sandbox.create', { name, ...cluster }))
   await untilState(client, id, 'quorate')
   mkdirSync(KEPT, { recursive: true })
-  const result = probed(await run('probe', name, '--json', '--seconds', SECONDS, '--faults', 'partition,kill,pause,slow', '--out', path.join(KEPT, `${name}.ndjson`), '--data', service.dataDirectory, ...flags))
+  const result = probed(
+    await run(
+      'probe',
+      name,
+      '--json',
+      '--seconds',
+      SECONDS,
+      '--faults',
+      'partition,kill,pause,slow',
+      '--out',
+      path.join(KEPT, `${name}.ndjson`),
+      '--data',
+      service.dataDirectory,
+      ...flags,
+    ),
+  )
   expect(result).toMatchObject({ code: 0, verdict: 'kept', reason: null, trouble: null, keys: { left: 0 } })
 })

@@ -71,13 +71,16 @@ test('Raft: two members that ask at the same moment do not split the vote', () =
   expect(group.node(first).machine.status()).toMatchObject({ isLeader: true, term: term + 1 })
 })
 
-test.each(['primary-backup', 'chain'] as const)('%s: the first member is left out with the next tick, and joins again if it lives', (name) => {
-  const story = new Story(name)
-  story.isolate('n1')
-  hint(story.group, 'n1', 'n2', 'n3')
-  story.run(1)
-  expect([story.order, story.write('n2', 'one')]).toEqual(['n2 n3', 'applied'])
-  story.heal()
-  story.run(40)
-  expect(story.order).toBe('n2 n3 n1')
-})
+test.each(['primary-backup', 'chain'] as const)(
+  '%s: the first member is left out with the next tick, and joins again if it lives',
+  (name) => {
+    const story = new Story(name)
+    story.isolate('n1')
+    hint(story.group, 'n1', 'n2', 'n3')
+    story.run(1)
+    expect([story.order, story.write('n2', 'one')]).toEqual(['n2 n3', 'applied'])
+    story.heal()
+    story.run(40)
+    expect(story.order).toBe('n2 n3 n1')
+  },
+)

@@ -1,10 +1,20 @@
 /**
- * Runs a transcript: lines that start in the first column are commands, the indented lines under each are what must happen.
- * See cases/README.md for the commands.
+ * Runs a transcript: lines that start in the first column are commands, the indented lines under each are what must
+ * happen. See cases/README.md for the commands.
  */
 import { ByteReader, present, seededRandom, utf8Decode, utf8Encode } from '../../src/core/base'
 import type { Control, MachineEvent, MemberChange } from '../../src/core/machine'
-import { decodeEntries, decodeHardState, decodeLogBase, decodeMessage, raftProtocol, RECORD_TYPES, type Entry, type Message, type RaftMachine } from '../../src/core/raft'
+import {
+  decodeEntries,
+  decodeHardState,
+  decodeLogBase,
+  decodeMessage,
+  raftProtocol,
+  RECORD_TYPES,
+  type Entry,
+  type Message,
+  type RaftMachine,
+} from '../../src/core/raft'
 import { decodeReply, encodeCommand, encodeQuery, ReplicatedMachine, type Operation } from '../../src/core/statemachine'
 import { decodeChunk, decodeEnd, SNAPSHOT_RECORD_TYPES } from '../../src/runtime/driver'
 import type { LogRecord } from '../../src/runtime/ports'
@@ -76,9 +86,15 @@ class Script {
       for (const node of this.#nodes(who)) node.sync(writes === undefined ? undefined : Number(writes))
       this.#it.flush()
     },
-    hold: ([who = '']) => { this.#it.node(who).isDiskHeld = true },
-    release: ([who = '']) => { this.#it.node(who).isDiskHeld = false },
-    break: ([who = '']) => { this.#it.node(who).disk.isBroken = true },
+    hold: ([who = '']) => {
+      this.#it.node(who).isDiskHeld = true
+    },
+    release: ([who = '']) => {
+      this.#it.node(who).isDiskHeld = false
+    },
+    break: ([who = '']) => {
+      this.#it.node(who).disk.isBroken = true
+    },
     cut: ([link = '']) => void this.#it.cut.add(link),
     isolate: ([who = '']) => this.#it.isolate(who),
     heal: () => this.#it.heal(),
@@ -93,7 +109,8 @@ class Script {
       const statistics = this.#it.node(who).driver.statistics()
       this.#note(`malformed ${statistics.peers[from]?.malformed ?? 0}, from strangers ${statistics.strangers}`)
     },
-    open: ([who = '', client = '']) => this.#propose(who, `open ${client}`, encodeCommand({ kind: 'open-session', clientId: clientId(client) })),
+    open: ([who = '', client = '']) =>
+      this.#propose(who, `open ${client}`, encodeCommand({ kind: 'open-session', clientId: clientId(client) })),
     put: ([who = '', request = '', pair = '']) => {
       const [key = '', value = ''] = pair.split('=')
       this.#operate(who, request, { kind: 'put', key, value: utf8Encode(value) })
@@ -104,27 +121,40 @@ class Script {
       this.#operate(who, request, { kind: 'compare-and-swap', key, expected: bytes(expected), value: bytes(value) })
     },
     get: ([who = '', key = '']) => this.#get(who, key),
-    join: ([who = '']) => { this.#it.join(who) },
+    join: ([who = '']) => {
+      this.#it.join(who)
+    },
     transfer: ([who = '', to]) => this.#control(who, 'transfer', { kind: 'transfer-leadership', to: to ?? null }),
     change: ([who = '', mode = '', ...words]) =>
-      this.#control(who, `change ${words.join(' ')}`, { kind: 'change-members', mode: mode as 'auto' | 'joint' | 'single', changes: words.map(changeOf) }),
+      this.#control(who, `change ${words.join(' ')}`, {
+        kind: 'change-members',
+        mode: mode as 'auto' | 'joint' | 'single',
+        changes: words.map(changeOf),
+      }),
     status: (words) => this.#status(words),
     peers: ([who = '']) => {
       for (const peer of this.#it.node(who).driver.describe().peers) this.#note(JSON.stringify(peer, publicJson))
     },
     disk: ([who = '']) => {
       const { disk } = this.#it.node(who)
-      for (const record of disk.records()) this.#note(recordText(record) + (disk.isDurable(record.location) ? '' : ' (not durable)'))
+      for (const record of disk.records())
+        this.#note(recordText(record) + (disk.isDurable(record.location) ? '' : ' (not durable)'))
     },
   }
 
   #create(words: string[]): void {
-    const settings = Object.fromEntries(words.filter((word) => word.includes('=')).map((word) => word.split('=') as [string, string]))
+    const settings = Object.fromEntries(
+      words.filter((word) => word.includes('=')).map((word) => word.split('=') as [string, string]),
+    )
     const options = {
-      reads: settings['reads'] === 'lease' ? 'lease' : 'index', followerReads: settings['reads'] === 'follower', forwardProposals: settings['proposals'] === 'forward',
+      reads: settings['reads'] === 'lease' ? 'lease' : 'index',
+      followerReads: settings['reads'] === 'follower',
+      forwardProposals: settings['proposals'] === 'forward',
     } as const
     this.#cluster = new Group({
-      ids: words.filter((word) => !word.includes('=')), protocol: () => raftProtocol(options), random: seededRandom(Number(settings['seed'] ?? 1)),
+      ids: words.filter((word) => !word.includes('=')),
+      protocol: () => raftProtocol(options),
+      random: seededRandom(Number(settings['seed'] ?? 1)),
       timing: { electionTicks: Number(settings['election'] ?? 10), heartbeatTicks: Number(settings['heartbeat'] ?? 3) },
       limits: {
         ...(settings['append'] ? { appendBytesMax: Number(settings['append']) } : {}),
@@ -158,7 +188,11 @@ class Script {
     const [client = '', numbers = ''] = request.split('#')
     const [sequence, lowest = sequence] = numbers.split('/').map(Number)
     const command = encodeCommand({
-      kind: 'operate', clientId: clientId(client), sequence: sequence ?? 1, lowestOutstanding: lowest ?? 1, operation,
+      kind: 'operate',
+      clientId: clientId(client),
+      sequence: sequence ?? 1,
+      lowestOutstanding: lowest ?? 1,
+      operation,
     })
     this.#propose(who, request, command)
   }
@@ -166,10 +200,14 @@ class Script {
   #propose(who: string, name: string, command: Uint8Array): void {
     this.#it.node(who).driver.propose(command, (outcome) => {
       switch (outcome.kind) {
-        case 'applied': return this.#note(`${who} answers ${name}: ${decodeReply(outcome.reply)?.kind ?? '?'}`)
-        case 'not-leader': return this.#note(`${who} answers ${name}: not-leader, ask ${outcome.leaderId ?? 'later'}`)
-        case 'unknown': return this.#note(`${who} answers ${name}: unknown, ${outcome.why}`)
-        default: return this.#note(`${who} answers ${name}: ${outcome.kind}`)
+        case 'applied':
+          return this.#note(`${who} answers ${name}: ${decodeReply(outcome.reply)?.kind ?? '?'}`)
+        case 'not-leader':
+          return this.#note(`${who} answers ${name}: not-leader, ask ${outcome.leaderId ?? 'later'}`)
+        case 'unknown':
+          return this.#note(`${who} answers ${name}: unknown, ${outcome.why}`)
+        default:
+          return this.#note(`${who} answers ${name}: ${outcome.kind}`)
       }
     })
     // One that cannot take it says so at the end of its turn.
@@ -179,7 +217,8 @@ class Script {
 
   #control(who: string, name: string, control: Control): void {
     this.#it.node(who).driver.control(control, (outcome) => {
-      const why = outcome.kind === 'refused' ? `, ${outcome.code}` : outcome.kind === 'unknown' ? `, ${outcome.why}` : ''
+      const why =
+        outcome.kind === 'refused' ? `, ${outcome.code}` : outcome.kind === 'unknown' ? `, ${outcome.why}` : ''
       this.#note(`${who} answers ${name}: ${outcome.kind}${why}`)
     })
   }
@@ -202,14 +241,19 @@ class Script {
     for (const node of words.length > 0 ? words.map((id) => this.#it.node(id)) : this.#it.nodes.values()) {
       const s = node.driver.status()
       const positions = `last ${s.lastIndex} persisted ${s.persistedIndex} committed ${s.committedIndex} applied ${s.appliedIndex}`
-      this.#note(node.isUp ? `${node.id} ${s.role} term ${s.term} leader ${s.leaderId ?? 'none'} ${positions}` : `${node.id} down`)
+      this.#note(
+        node.isUp
+          ? `${node.id} ${s.role} term ${s.term} leader ${s.leaderId ?? 'none'} ${positions}`
+          : `${node.id} down`,
+      )
     }
   }
 }
 
 const publicJson = (_key: string, value: unknown): unknown => (typeof value === 'bigint' ? value.toString() : value)
 const clientId = (name: string): string => name.replace(/\D/g, '').padStart(16, '0')
-const matches = (packet: Packet, link: string | undefined): boolean => link === undefined || link === 'all' || link === `${packet.from}->${packet.to}`
+const matches = (packet: Packet, link: string | undefined): boolean =>
+  link === undefined || link === 'all' || link === `${packet.from}->${packet.to}`
 
 /** `+n4` a voter, `~n4` a learner that is promoted, `?n4` a witness, `-n4` no member any more. */
 function changeOf(word: string): MemberChange {
@@ -221,13 +265,20 @@ function changeOf(word: string): MemberChange {
 
 function eventText(id: string, event: MachineEvent): string {
   switch (event.kind) {
-    case 'role-changed': return `${id} is ${event.role} in term ${event.term}: ${event.why}`
-    case 'term-changed': return `${id} enters term ${event.term}`
-    case 'leader-changed': return `${id} follows ${event.leaderId ?? 'no one'} in term ${event.term}`
-    case 'members-changed': return `${id} has members ${event.members.map((member) => member.id).join(' ')} from ${event.index} on`
-    case 'removed': return `${id} was removed at ${event.index}`
-    case 'forgot': return `${id} has lost what it acknowledged from ${event.lastIndex + 1} to ${event.index}`
-    case 'misbehaviour': return `${id} caught ${event.nodeId}: ${event.what}`
+    case 'role-changed':
+      return `${id} is ${event.role} in term ${event.term}: ${event.why}`
+    case 'term-changed':
+      return `${id} enters term ${event.term}`
+    case 'leader-changed':
+      return `${id} follows ${event.leaderId ?? 'no one'} in term ${event.term}`
+    case 'members-changed':
+      return `${id} has members ${event.members.map((member) => member.id).join(' ')} from ${event.index} on`
+    case 'removed':
+      return `${id} was removed at ${event.index}`
+    case 'forgot':
+      return `${id} has lost what it acknowledged from ${event.lastIndex + 1} to ${event.index}`
+    case 'misbehaviour':
+      return `${id} caught ${event.nodeId}: ${event.what}`
   }
 }
 
@@ -250,34 +301,53 @@ function messageText(message: Message): string {
   const head = `${message.kind} term ${message.term}`
   switch (message.kind) {
     case 'pre-vote-request':
-    case 'vote-request': return `${head} last ${message.lastIndex}(t${message.lastTerm})`
+    case 'vote-request':
+      return `${head} last ${message.lastIndex}(t${message.lastTerm})`
     case 'pre-vote-response':
-    case 'vote-response': return `${head} ${message.granted ? 'granted' : 'refused'}`
+    case 'vote-response':
+      return `${head} ${message.granted ? 'granted' : 'refused'}`
     case 'append-request':
       return `${head} after ${message.prevIndex}(t${message.prevTerm}) commit ${message.commit} [${message.entries.map(entryText).join(', ')}]`
     case 'append-response':
-      return message.rejected ? `${head} rejected ${message.index}, try ${message.hintIndex}(t${message.hintTerm})` : `${head} up to ${message.index}`
-    case 'heartbeat-request': return `${head} commit ${message.commit}${message.readRound > 0 ? ` read ${message.readRound}` : ''}`
-    case 'heartbeat-response': return `${head}${message.readRound > 0 ? ` read ${message.readRound}` : ''}`
-    case 'snapshot-chunk': return `${head} as of ${message.head.index}, part ${message.chunk + 1} of ${message.head.chunks}`
-    case 'snapshot-response': return `${head} as of ${message.index}, next ${message.next + 1}`
-    case 'timeout-now': return head
-    case 'read-request': return `${head} batch ${message.id}`
-    case 'read-response': return `${head} batch ${message.id} ${message.index === null ? 'refused' : `from ${message.index} on`}`
-    case 'propose-request': return `${head} batch ${message.id} [${message.commands.map(commandText).join(',')}]`
-    case 'propose-response': return `${head} batch ${message.id} accepted ${message.accepted} from ${message.firstIndex} on`
+      return message.rejected
+        ? `${head} rejected ${message.index}, try ${message.hintIndex}(t${message.hintTerm})`
+        : `${head} up to ${message.index}`
+    case 'heartbeat-request':
+      return `${head} commit ${message.commit}${message.readRound > 0 ? ` read ${message.readRound}` : ''}`
+    case 'heartbeat-response':
+      return `${head}${message.readRound > 0 ? ` read ${message.readRound}` : ''}`
+    case 'snapshot-chunk':
+      return `${head} as of ${message.head.index}, part ${message.chunk + 1} of ${message.head.chunks}`
+    case 'snapshot-response':
+      return `${head} as of ${message.index}, next ${message.next + 1}`
+    case 'timeout-now':
+      return head
+    case 'read-request':
+      return `${head} batch ${message.id}`
+    case 'read-response':
+      return `${head} batch ${message.id} ${message.index === null ? 'refused' : `from ${message.index} on`}`
+    case 'propose-request':
+      return `${head} batch ${message.id} [${message.commands.map(commandText).join(',')}]`
+    case 'propose-response':
+      return `${head} batch ${message.id} accepted ${message.accepted} from ${message.firstIndex} on`
   }
 }
 
-const packetText = (packet: Packet): string => `${packet.from}->${packet.to} ${messageText(present(decodeMessage(packet.bytes), 'a node sends what decodes'))}`
+const packetText = (packet: Packet): string =>
+  `${packet.from}->${packet.to} ${messageText(present(decodeMessage(packet.bytes), 'a node sends what decodes'))}`
 
 function recordText(record: LogRecord): string {
   switch (record.type) {
-    case RECORD_TYPES.entries: return `entries ${(decodeEntries(record.payload) ?? []).map(entryText).join(', ')}`
-    case RECORD_TYPES.base: return `log begins behind ${decodeLogBase(record.payload)?.index}`
-    case SNAPSHOT_RECORD_TYPES.chunk: return `part ${(decodeChunk(record.payload)?.chunk ?? 0) + 1} of a snapshot`
-    case SNAPSHOT_RECORD_TYPES.end: return `snapshot as of ${decodeEnd(record.payload)?.head.index} in ${decodeEnd(record.payload)?.head.chunks} parts`
-    default: break
+    case RECORD_TYPES.entries:
+      return `entries ${(decodeEntries(record.payload) ?? []).map(entryText).join(', ')}`
+    case RECORD_TYPES.base:
+      return `log begins behind ${decodeLogBase(record.payload)?.index}`
+    case SNAPSHOT_RECORD_TYPES.chunk:
+      return `part ${(decodeChunk(record.payload)?.chunk ?? 0) + 1} of a snapshot`
+    case SNAPSHOT_RECORD_TYPES.end:
+      return `snapshot as of ${decodeEnd(record.payload)?.head.index} in ${decodeEnd(record.payload)?.head.chunks} parts`
+    default:
+      break
   }
   const state = decodeHardState(record.payload)
   return `term ${state?.term} vote ${state?.vote ?? 'none'} commit ${state?.commit}`

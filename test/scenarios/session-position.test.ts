@@ -11,14 +11,20 @@ const stamped = (stamp: number) => new Map([[POSITION_STAMP, stamp]])
 
 /** The last write wins, and a member needs no other. */
 const KINDS = {
-  'quorum': () => new Group({ read: 1, write: 1 }),
-  'multi-primary': () => new StoreGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts: 'last-write' })),
+  quorum: () => new Group({ read: 1, write: 1 }),
+  'multi-primary': () =>
+    new StoreGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts: 'last-write' })),
 }
 
 describe.each(Object.entries(KINDS))('%s', (_, open) => {
   const clockOf = (group: ReturnType<typeof open>, id: string): number => group.at(id).member.replica.clock.last
 
-  test.each([[POSITION_STAMP, 7_258_118_400_000_000], [POSITION_STAMP, 2 ** 53 - 1], ['n1', 2 ** 53 - 1], ['n2', 2 ** 53 - 1]])('a session that invents %s = %d leaves nothing behind', (name, number) => {
+  test.each([
+    [POSITION_STAMP, 7_258_118_400_000_000],
+    [POSITION_STAMP, 2 ** 53 - 1],
+    ['n1', 2 ** 53 - 1],
+    ['n2', 2 ** 53 - 1],
+  ])('a session that invents %s = %d leaves nothing behind', (name, number) => {
     const group = open()
     const [position, before] = [new Map([[name, number]]), group.at('n1').snapshot()]
     expect(group.get('n1', 'k', LEVEL, position)).toBe(name === POSITION_STAMP ? 'not-found' : 'not-yet')
@@ -29,12 +35,18 @@ describe.each(Object.entries(KINDS))('%s', (_, open) => {
 
   test('a session cannot push a clock ahead step by step', () => {
     const group = open()
-    for (let i = 0; i < 9; i++) group.put(IDS[i % 3] ?? '', 'k', 'v', LEVEL, stamped(clockOf(group, 'n1') + 0.4 * DAY_MS * 1000))
+    for (let i = 0; i < 9; i++)
+      group.put(IDS[i % 3] ?? '', 'k', 'v', LEVEL, stamped(clockOf(group, 'n1') + 0.4 * DAY_MS * 1000))
     expect(clockOf(group, 'n1')).toBeLessThan(DAY_MS * 1000)
   })
 
-  test.each([[3_650 * DAY_MS, 10, 'done'], [DAY_MS / 2, 0, 'done'], [3_650 * DAY_MS, 0, 'not-yet']])(
-    'a write wins over what its session read at a member that is cut off, with a clock %d ms ahead for %d ticks before: %s', (aheadMs, ticks, atFirst) => {
+  test.each([
+    [3_650 * DAY_MS, 10, 'done'],
+    [DAY_MS / 2, 0, 'done'],
+    [3_650 * DAY_MS, 0, 'not-yet'],
+  ])(
+    'a write wins over what its session read at a member that is cut off, with a clock %d ms ahead for %d ticks before: %s',
+    (aheadMs, ticks, atFirst) => {
       const group = open()
       group.aheadMs.set('n1', aheadMs)
       group.wait(ticks)
@@ -46,5 +58,6 @@ describe.each(Object.entries(KINDS))('%s', (_, open) => {
       group.heal()
       if (atFirst === 'not-yet') group.put('n2', 'k', 'mine', LEVEL, session)
       expect(group.get('n1', 'k')).toBe('mine')
-    })
+    },
+  )
 })

@@ -1,7 +1,20 @@
-/** Seeds of special conditions over our own code, and proof that the simulator would notice if something were wrong. `npm test` runs a campaign of ordinary seeds beside this. */
+/**
+ * Seeds of special conditions over our own code, and proof that the simulator would notice if something were wrong.
+ * `npm test` runs a campaign of ordinary seeds beside this.
+ */
 import { afterEach, describe, expect, it } from 'vitest'
 import type { ProtocolName } from '../../src/core/machine'
-import { aimingAt, drawPlan, explain, PROTOCOLS, runSeed, shrink, Simulation, type Profile, type TraceEvent } from '../../src/sim'
+import {
+  aimingAt,
+  drawPlan,
+  explain,
+  PROTOCOLS,
+  runSeed,
+  shrink,
+  Simulation,
+  type Profile,
+  type TraceEvent,
+} from '../../src/sim'
 import { PLANTED_BUGS } from './planted'
 import { REGRESSIONS } from './regressions'
 import { plant } from './planted/switch'
@@ -9,7 +22,9 @@ import { plant } from './planted/switch'
 /** Seeds that the handful of planted bugs below may take. */
 const PLANTED_SEEDS_MAX = 100
 
-afterEach(() => { plant(null) })
+afterEach(() => {
+  plant(null)
+})
 
 describe('a simulation', () => {
   it.each(PROTOCOLS)('of %s is the same byte for byte whenever it is run', (protocol) => {
@@ -49,11 +64,21 @@ describe('a simulation', () => {
 describe('our own code', () => {
   // Conditions that no seed draws by itself.
   it.each<readonly [ProtocolName, Profile, number]>([
-    ['raft', 'leases', 10], ['paxos', 'leases', 5], ['raft', 'timeouts', 10], ['paxos', 'timeouts', 10], ['pbft', 'timeouts', 3], ['pbft', 'cunning', 3],
-    ['raft', 'levels', 5], ['paxos', 'levels', 5],
+    ['raft', 'leases', 10],
+    ['paxos', 'leases', 5],
+    ['raft', 'timeouts', 10],
+    ['paxos', 'timeouts', 10],
+    ['pbft', 'timeouts', 3],
+    ['pbft', 'cunning', 3],
+    ['raft', 'levels', 5],
+    ['paxos', 'levels', 5],
   ])('%s violates nothing with %s', (protocol, profile, seeds) => {
     const outcomes = Array.from({ length: seeds }, (_, i) => runSeed(protocol, i + 1, { profile }, false))
-    expect(outcomes.flatMap(({ seed, violation }) => (violation === null ? [] : [`${seed}: ${violation.invariant}: ${violation.message}`]))).toEqual([])
+    expect(
+      outcomes.flatMap(({ seed, violation }) =>
+        violation === null ? [] : [`${seed}: ${violation.invariant}: ${violation.message}`],
+      ),
+    ).toEqual([])
   })
 
   it.each(REGRESSIONS)('$protocol seed $seed: $story', ({ protocol, seed, profile }) => {
@@ -62,15 +87,31 @@ describe('our own code', () => {
 })
 
 const HANDFUL = [
-  'quorum/no-write-back', 'quorum/hint-counted', 'quorum/deletion-forgotten-early',
-  'level/token-not-awaited', 'level/silence-is-age-zero',
-  'raft/commit-older-term', 'raft/votes-twice', 'raft/append-acknowledged-before-durable', 'raft/commit-stops-early', 'paxos/accepts-below-promise',
-  'paxos/adopts-first-reported', 'pbft/votes-by-message', 'session/reply-not-kept', 'raft/lease-from-answer', 'raft/first-of-several-configurations',
-  'paxos/own-promise-not-heeded', 'pbft/released-before-stable-is-durable',
+  'quorum/no-write-back',
+  'quorum/hint-counted',
+  'quorum/deletion-forgotten-early',
+  'level/token-not-awaited',
+  'level/silence-is-age-zero',
+  'raft/commit-older-term',
+  'raft/votes-twice',
+  'raft/append-acknowledged-before-durable',
+  'raft/commit-stops-early',
+  'paxos/accepts-below-promise',
+  'paxos/adopts-first-reported',
+  'pbft/votes-by-message',
+  'session/reply-not-kept',
+  'raft/lease-from-answer',
+  'raft/first-of-several-configurations',
+  'paxos/own-promise-not-heeded',
+  'pbft/released-before-stable-is-durable',
 ]
 
 /** The search begins at the seed that caught a rare bug last time, and goes round all others. */
-const CAUGHT_BY: Readonly<Record<string, number>> = { 'raft/lease-from-answer': 30, 'paxos/own-promise-not-heeded': 47, 'paxos/adopts-first-reported': 73 }
+const CAUGHT_BY: Readonly<Record<string, number>> = {
+  'raft/lease-from-answer': 30,
+  'paxos/own-promise-not-heeded': 47,
+  'paxos/adopts-first-reported': 73,
+}
 
 describe('planted bugs', () => {
   it('have names of their own', () => {
@@ -83,13 +124,19 @@ describe('planted bugs', () => {
     if (bug === undefined) throw new Error(`${id} is no planted bug`)
     plant(id)
     const overrides = aimingAt(bug.profile)
-    const isCaught = Array.from({ length: PLANTED_SEEDS_MAX }, (_, i) => (i + (CAUGHT_BY[id] ?? 1) - 1) % PLANTED_SEEDS_MAX + 1).some((seed) => runSeed(bug.protocol, seed, overrides, false).violation !== null)
+    const isCaught = Array.from(
+      { length: PLANTED_SEEDS_MAX },
+      (_, i) => ((i + (CAUGHT_BY[id] ?? 1) - 1) % PLANTED_SEEDS_MAX) + 1,
+    ).some((seed) => runSeed(bug.protocol, seed, overrides, false).violation !== null)
     expect(isCaught).toBe(true)
   })
 
   it('a failing plan is made short, still fails, and is told in words', () => {
     plant('raft/votes-twice')
-    const seed = Array.from({ length: PLANTED_SEEDS_MAX }, (_, i) => i + 1).find((each) => runSeed('raft', each, {}, false).violation !== null) ?? 0
+    const seed =
+      Array.from({ length: PLANTED_SEEDS_MAX }, (_, i) => i + 1).find(
+        (each) => runSeed('raft', each, {}, false).violation !== null,
+      ) ?? 0
     const plan = drawPlan('raft', seed)
     const { violation } = new Simulation(plan).run()
     if (violation === null) throw new Error('the planted bug was not caught')

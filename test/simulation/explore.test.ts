@@ -1,7 +1,15 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import type { ProtocolMachine } from '../../src/core/machine'
 import {
-  explore, paxosSubject, pbftSubject, raftSubject, type Explored, type ExploreOptions, type ExploreScope, type Reduction, type Subject,
+  explore,
+  paxosSubject,
+  pbftSubject,
+  raftSubject,
+  type Explored,
+  type ExploreOptions,
+  type ExploreScope,
+  type Reduction,
+  type Subject,
 } from '../../src/sim/explore'
 import { plant } from './planted/switch'
 
@@ -15,7 +23,18 @@ const TWO_TERMS: ExploreScope = { ...TINY, termsMax: 2 }
 const CRASH: ExploreScope = { ...TWO_TERMS, crashesMax: 1 }
 /** A primary with two faces, each heard by its own side; n3 hears both. */
 const TWO_FACES: ExploreScope = {
-  ...TINY, nodes: 4, proposalsMax: 2, twins: ['n1'], links: [['n1', 'n2'], ['n1', 'n3'], ["n1'", 'n3'], ["n1'", 'n4'], ['n2', 'n3'], ['n3', 'n4']],
+  ...TINY,
+  nodes: 4,
+  proposalsMax: 2,
+  twins: ['n1'],
+  links: [
+    ['n1', 'n2'],
+    ['n1', 'n3'],
+    ["n1'", 'n3'],
+    ["n1'", 'n4'],
+    ['n2', 'n3'],
+    ['n3', 'n4'],
+  ],
 }
 
 afterEach(() => plant(null))
@@ -39,7 +58,11 @@ describe('every state of a small cluster', () => {
     expect(explored.states).toBeGreaterThan(50_000)
     expect(explored.met.secondTerm).toBeGreaterThan(0)
   })
-  it('of Raft: two terms, proposals and a crash', () => isWhole(raftSubject(), { ...TWO_TERMS, proposalsMax: IS_NIGHT ? 2 : 1 }), WHOLE_MS)
+  it(
+    'of Raft: two terms, proposals and a crash',
+    () => isWhole(raftSubject(), { ...TWO_TERMS, proposalsMax: IS_NIGHT ? 2 : 1 }),
+    WHOLE_MS,
+  )
   it('of Raft: a crash in the middle of anything', () => {
     const explored = explore({ subject: raftSubject(), scope: { ...TINY, crashesMax: 1 } })
     isSound(explored)
@@ -50,8 +73,13 @@ describe('every state of a small cluster', () => {
     isSound(explored)
     expect(explored.met.secondTerm).toBeGreaterThan(0)
   })
-  it('of Paxos: a ballot of everyone, proposals and a crash', () => isWhole(paxosSubject(), { ...TINY, proposalsMax: IS_NIGHT ? 2 : 1 }), WHOLE_MS)
-  it('of PBFT: a batch from pre-prepare to execution', () => isSound(explore({ subject: pbftSubject(), scope: { ...TINY, nodes: 4 } })))
+  it(
+    'of Paxos: a ballot of everyone, proposals and a crash',
+    () => isWhole(paxosSubject(), { ...TINY, proposalsMax: IS_NIGHT ? 2 : 1 }),
+    WHOLE_MS,
+  )
+  it('of PBFT: a batch from pre-prepare to execution', () =>
+    isSound(explore({ subject: pbftSubject(), scope: { ...TINY, nodes: 4 } })))
 })
 
 describe('fingerprints hold all that decides', () => {
@@ -68,17 +96,27 @@ describe('nothing is lost by what makes a search small', () => {
   it('in Raft: a term', () => meetsTheSame(raftSubject(), TINY, ALL))
   it('in Raft: a crash', () => meetsTheSame(raftSubject(), { ...TINY, crashesMax: 1 }, ALL))
   it('in Raft: a heartbeat', () => meetsTheSame(raftSubject(), { ...BALLOT, beatsMax: 1 }, ALL))
-  it('in Raft: two terms, two may stand', () => meetsTheSame(raftSubject(), { ...BALLOT, termsMax: 2, candidates: ['n1', 'n2'], statesMax: 1_000_000 }, ALL))
+  it('in Raft: two terms, two may stand', () =>
+    meetsTheSame(raftSubject(), { ...BALLOT, termsMax: 2, candidates: ['n1', 'n2'], statesMax: 1_000_000 }, ALL))
   it('in Raft: two terms and a proposal', () => meetsTheSame(raftSubject(), TWO_TERMS, ['covering']))
   it('in Paxos: a ballot of everyone', () => meetsTheSame(paxosSubject(), TINY, ALL))
   it('in PBFT: a primary with two faces', () => meetsTheSame(pbftSubject(), { ...TWO_FACES, proposalsMax: 1 }, ALL))
 })
 
 /** Every state of all nodes that is met without the reductions is met with them, in either order, and no other. */
-function meetsTheSame<M extends ProtocolMachine>(subject: Subject<M>, scope: ExploreScope, without: readonly Reduction[]): void {
+function meetsTheSame<M extends ProtocolMachine>(
+  subject: Subject<M>,
+  scope: ExploreScope,
+  without: readonly Reduction[],
+): void {
   const metBy = (options: Pick<ExploreOptions<M>, 'without' | 'order'>): { states: number; met: Set<string> } => {
     const met = new Set<string>()
-    const { states, isComplete, violation } = explore({ subject, scope, ...options, onNodes: (names) => names.forEach((name) => met.add(name)) })
+    const { states, isComplete, violation } = explore({
+      subject,
+      scope,
+      ...options,
+      onNodes: (names) => names.forEach((name) => met.add(name)),
+    })
     expect({ isComplete, violation }).toEqual({ isComplete: true, violation: null })
     return { states, met }
   }
@@ -97,9 +135,12 @@ function isAudited<M extends ProtocolMachine>(subject: Subject<M>, scope: Explor
   const whole = explore({ subject, scope, isAudited: true })
   expect(whole.audit?.difference).toBeNull()
   expect(whole.audit?.compared).toBeGreaterThan(1000)
-  const fingerprint: Subject<M>['fingerprint'] = (machine, rename, ahead) => (
-    subject.fingerprint(machine, rename, ahead).split('/').filter((_, i) => i !== matters).join('/')
-  )
+  const fingerprint: Subject<M>['fingerprint'] = (machine, rename, ahead) =>
+    subject
+      .fingerprint(machine, rename, ahead)
+      .split('/')
+      .filter((_, i) => i !== matters)
+      .join('/')
   const lacking = explore({ subject: { ...subject, fingerprint }, scope: { ...scope, crashesMax: 0 }, isAudited: true })
   expect(lacking.audit?.difference ?? lacking.violation).not.toBeNull()
 }
@@ -112,7 +153,9 @@ interface Planted {
   readonly steps: number
 }
 
-/** Finds the bug by the shortest way, and by one that is as long where no two states are taken for one but equal ones. */
+/**
+ * Finds the bug by the shortest way, and by one that is as long where no two states are taken for one but equal ones.
+ */
 function finds<M extends ProtocolMachine>(subject: Subject<M>, { id, scope, invariant, steps }: Planted): void {
   plant(id)
   const { violation } = explore({ subject, scope })
@@ -137,12 +180,33 @@ describe('planted bugs are found, by the shortest way', () => {
     { id: 'paxos/ballots-not-unique', scope: TINY, invariant: 'Election Safety', steps: 6 },
     { id: 'paxos/accepts-below-promise', scope: TINY, invariant: 'Leader Completeness', steps: 9 },
     { id: 'paxos/gaps-filled-with-own-values', scope: TINY, invariant: 'Leader Completeness', steps: 9 },
-    { id: 'paxos/accept-answered-before-durable', scope: { ...TINY, crashesMax: 1 }, invariant: 'Leader Completeness', steps: 9 },
+    {
+      id: 'paxos/accept-answered-before-durable',
+      scope: { ...TINY, crashesMax: 1 },
+      invariant: 'Leader Completeness',
+      steps: 9,
+    },
   ])('$id', (planted) => finds(paxosSubject(), planted))
   it.each<Planted>([
     { id: 'pbft/second-pre-prepare-accepted', scope: TWO_FACES, invariant: 'No Contradiction', steps: 4 },
-    { id: 'pbft/prepare-before-durable', scope: { ...TWO_FACES, crashesMax: 1 }, invariant: 'No Contradiction', steps: 4 },
-    { id: 'pbft/votes-by-message', scope: { ...TWO_FACES, links: [['n1', 'n2'], ["n1'", 'n4']] }, invariant: 'State Machine Safety', steps: 14 },
+    {
+      id: 'pbft/prepare-before-durable',
+      scope: { ...TWO_FACES, crashesMax: 1 },
+      invariant: 'No Contradiction',
+      steps: 4,
+    },
+    {
+      id: 'pbft/votes-by-message',
+      scope: {
+        ...TWO_FACES,
+        links: [
+          ['n1', 'n2'],
+          ["n1'", 'n4'],
+        ],
+      },
+      invariant: 'State Machine Safety',
+      steps: 14,
+    },
   ])('$id', (planted) => finds(pbftSubject(), planted))
   it('in words', () => {
     plant('raft/vote-not-persisted')

@@ -1,7 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import { AssertionError, toHex, seededRandom, type Random } from '../../src/core/base'
 import type { ProtocolMachine } from '../../src/core/machine'
-import { NodeRun, paxosSubject, pbftSubject, raftSubject, type NodeInput, type NodeStep, type Subject } from '../../src/sim/explore'
+import {
+  NodeRun,
+  paxosSubject,
+  pbftSubject,
+  raftSubject,
+  type NodeInput,
+  type NodeStep,
+  type Subject,
+} from '../../src/sim/explore'
 
 const STEPS = 30
 const SAME_MAX = 4
@@ -19,7 +27,12 @@ interface Met {
   readonly histories: NodeStep[][]
 }
 
-function runOf<M extends ProtocolMachine>(subject: Subject<M>, ids: readonly string[], nodeId: string, history: readonly NodeStep[]): NodeRun<M> {
+function runOf<M extends ProtocolMachine>(
+  subject: Subject<M>,
+  ids: readonly string[],
+  nodeId: string,
+  history: readonly NodeStep[],
+): NodeRun<M> {
   const run = new NodeRun(subject, ids, nodeId)
   for (const step of history) run.take(step)
   return run
@@ -29,13 +42,29 @@ const nameOf = <M extends ProtocolMachine>(subject: Subject<M>, run: NodeRun<M>)
   `${subject.fingerprint(run.machine, (id) => id, AHEAD)}#${subject.fingerprint(run.restarted, (id) => id, AHEAD)}`
 
 const sentBy = <M extends ProtocolMachine>(subject: Subject<M>, run: NodeRun<M>): string[] =>
-  [...new Set(run.sent.filter(({ kind }) => !subject.lost.includes(kind)).map(({ to, kind, bytes }) => `${to} ${kind} ${toHex(bytes)}`))].sort()
+  [
+    ...new Set(
+      run.sent
+        .filter(({ kind }) => !subject.lost.includes(kind))
+        .map(({ to, kind, bytes }) => `${to} ${kind} ${toHex(bytes)}`),
+    ),
+  ].sort()
 
 const keyOf = (history: readonly NodeStep[]): string =>
-  history.map(({ input, isLost }) => `${input.kind}${input.kind === 'deliver' ? input.from + toHex(input.bytes) : ''}${isLost ? '!' : ''}`).join()
+  history
+    .map(
+      ({ input, isLost }) =>
+        `${input.kind}${input.kind === 'deliver' ? input.from + toHex(input.bytes) : ''}${isLost ? '!' : ''}`,
+    )
+    .join()
 
 /** Walks through random histories, and every state of a node that was met, with the ways into it. */
-function walk<M extends ProtocolMachine>(subject: Subject<M>, ids: readonly string[], random: Random, walksMax: number): { met: Map<string, Met>; said: Map<string, Said> } {
+function walk<M extends ProtocolMachine>(
+  subject: Subject<M>,
+  ids: readonly string[],
+  random: Random,
+  walksMax: number,
+): { met: Map<string, Met>; said: Map<string, Said> } {
   const met = new Map<string, Met>()
   const all = new Map<string, Said>()
   for (let walks = 0; walks < walksMax; walks++) {
@@ -48,7 +77,9 @@ function walk<M extends ProtocolMachine>(subject: Subject<M>, ids: readonly stri
       const due = said.filter(({ to }) => to === nodeId)
       const drawn = random.integer(0, 12)
       const message = due[random.integer(Math.max(0, due.length - 6), Math.max(1, due.length))]
-      let input: NodeInput = message ? { kind: 'deliver', from: message.from, bytes: message.bytes } : { kind: 'timeout' }
+      let input: NodeInput = message
+        ? { kind: 'deliver', from: message.from, bytes: message.bytes }
+        : { kind: 'timeout' }
       if (drawn === 0) input = { kind: 'crash' }
       else if (drawn === 1 && !before.isLeader) input = { kind: 'timeout' }
       else if (before.isLeader && proposals < 3 && drawn < 6) input = { kind: 'propose', number: ++proposals }
@@ -59,20 +90,30 @@ function walk<M extends ProtocolMachine>(subject: Subject<M>, ids: readonly stri
       for (const { to, kind, bytes } of run.sent) {
         if (subject.lost.includes(kind)) continue
         const key = `${nodeId} ${to} ${toHex(bytes)}`
-        if (!said.some((each) => each.to === to && each.from === nodeId && toHex(each.bytes) === toHex(bytes))) said.push({ from: nodeId, to, bytes })
+        if (!said.some((each) => each.to === to && each.from === nodeId && toHex(each.bytes) === toHex(bytes)))
+          said.push({ from: nodeId, to, bytes })
         all.set(key, { from: nodeId, to, bytes })
       }
       const name = `${nodeId}@${nameOf(subject, run)}`
       const known = met.get(name)
       if (!known) met.set(name, { nodeId, histories: [next] })
-      else if (known.histories.length < SAME_MAX && known.histories.every((each) => keyOf(each) !== keyOf(next))) known.histories.push(next)
+      else if (known.histories.length < SAME_MAX && known.histories.every((each) => keyOf(each) !== keyOf(next)))
+        known.histories.push(next)
     }
   }
   return { met, said: all }
 }
 
-/** Messages of different walks contradict each other. One that is refused for that says nothing of the two nodes: null. One that breaks an assertion has to break it in both. */
-function outcomeOf<M extends ProtocolMachine>(subject: Subject<M>, ids: readonly string[], nodeId: string, history: readonly NodeStep[]): object | null {
+/**
+ * Messages of different walks contradict each other. One that is refused for that says nothing of the two nodes: null.
+ * One that breaks an assertion has to break it in both.
+ */
+function outcomeOf<M extends ProtocolMachine>(
+  subject: Subject<M>,
+  ids: readonly string[],
+  nodeId: string,
+  history: readonly NodeStep[],
+): object | null {
   try {
     const run = runOf(subject, ids, nodeId, history)
     return run.hasRefused ? null : { name: nameOf(subject, run), sent: sentBy(subject, run) }
@@ -83,7 +124,12 @@ function outcomeOf<M extends ProtocolMachine>(subject: Subject<M>, ids: readonly
 }
 
 /** How many pairs of histories that led to equal fingerprints were given equal inputs, and did the same. */
-function compare<M extends ProtocolMachine>(subject: Subject<M>, ids: readonly string[], seed: number, walksMax = 14): number {
+function compare<M extends ProtocolMachine>(
+  subject: Subject<M>,
+  ids: readonly string[],
+  seed: number,
+  walksMax = 14,
+): number {
   const random = seededRandom(seed)
   const { met, said } = walk(subject, ids, random, walksMax)
   let compared = 0

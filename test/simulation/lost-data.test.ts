@@ -1,6 +1,6 @@
 /**
- * The alarm for lost data is never false: the simulator hurts clusters in every way that their protocols survive, and a console hears of them late
- * and out of step.
+ * The alarm for lost data is never false: the simulator hurts clusters in every way that their protocols survive, and a
+ * console hears of them late and out of step.
  */
 import { expect, it } from 'vitest'
 import { present, seededRandom } from '../../src/core/base'
@@ -26,7 +26,8 @@ it.each(['raft', 'paxos'] as const)('of %s', (protocol) => {
       for (const observation of moment.observations) {
         const words = [...(unheard.get(observation.nodeId) ?? []), observation]
         // In order: the console asks a member again only once it has answered.
-        if (random.next() < HEARD_SHARE) heard.set(observation.nodeId, present(words.splice(0, random.integer(1, words.length + 1)).at(-1), 'a word'))
+        if (random.next() < HEARD_SHARE)
+          heard.set(observation.nodeId, present(words.splice(0, random.integer(1, words.length + 1)).at(-1), 'a word'))
         unheard.set(observation.nodeId, words)
       }
       known = knownData({ ...moment, observations: [...heard.values()] }, known)

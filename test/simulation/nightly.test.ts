@@ -1,9 +1,24 @@
-/** What is run every night holds what it promises: no cell of the ledger is left to chance, and what is aimed at is hit. */
+/**
+ * What is run every night holds what it promises: no cell of the ledger is left to chance, and what is aimed at is hit.
+ */
 import { describe, expect, it } from 'vitest'
 import type { ProtocolName } from '../../src/core/machine'
 import { nightlyInWords, nightlyRunInWords } from '../../src/main/cli/sim/words'
 import { isClean, type NightlyReport } from '../../src/main/cli/sim/nightly'
-import { CampaignSummary, DEEDS, drawPlan, isAimed, NIGHTLY, possibleCells, possibleDeeds, PROTOCOLS, runSeed, Simulation, type Phase, type Profile } from '../../src/sim'
+import {
+  CampaignSummary,
+  DEEDS,
+  drawPlan,
+  isAimed,
+  NIGHTLY,
+  possibleCells,
+  possibleDeeds,
+  PROTOCOLS,
+  runSeed,
+  Simulation,
+  type Phase,
+  type Profile,
+} from '../../src/sim'
 
 /** Plans are drawn, not run. */
 const PLANS = 600
@@ -19,10 +34,15 @@ describe('the nightly list', () => {
     for (const { profile, seeds } of NIGHTLY[protocol]) {
       if (profile === null || !isAimed(profile)) continue
       for (let seed = 1; seed <= Math.min(seeds, PLANS); seed++) {
-        for (const { kind, when } of drawPlan(protocol, seed, { profile }).faults) if (when?.startsWith('in-') === true) aimed.add(`${kind} in ${when.slice(3)}`)
+        for (const { kind, when } of drawPlan(protocol, seed, { profile }).faults)
+          if (when?.startsWith('in-') === true) aimed.add(`${kind} in ${when.slice(3)}`)
       }
     }
-    expect(possibleCells(protocol).map(([kind, phase]) => `${kind} in ${phase}`).filter((cell) => !aimed.has(cell))).toEqual([])
+    expect(
+      possibleCells(protocol)
+        .map(([kind, phase]) => `${kind} in ${phase}`)
+        .filter((cell) => !aimed.has(cell)),
+    ).toEqual([])
   })
 
   it('calls nothing impossible but what the protocol is without', () => {
@@ -31,11 +51,33 @@ describe('the nightly list', () => {
     // Members that are fixed: neither that fault nor that phase.
     expect(possibleCells('pbft')).toHaveLength(20 * 4)
     const deeds = DEEDS.filter((deed) => deed !== 'refill' && deed !== 'siblings-read')
-    expect(deeds.filter((deed) => !possibleDeeds('raft').includes(deed))).toEqual(['view-change', 'misbehaviour-proved', 'equivocation', 'tentative-reply', 'tentative-undone'])
-    expect(deeds.filter((deed) => !possibleDeeds('paxos').includes(deed))).toEqual(['truncation', 'view-change', 'misbehaviour-proved', 'equivocation', 'tentative-reply', 'tentative-undone'])
-    expect(deeds.filter((deed) => !possibleDeeds('pbft').includes(deed))).toEqual(
-      ['member-added', 'member-removed', 'config-change', 'truncation', 'lease-read', 'index-read', 'follower-read', 'rest', 'true-hint', 'false-hint'],
-    )
+    expect(deeds.filter((deed) => !possibleDeeds('raft').includes(deed))).toEqual([
+      'view-change',
+      'misbehaviour-proved',
+      'equivocation',
+      'tentative-reply',
+      'tentative-undone',
+    ])
+    expect(deeds.filter((deed) => !possibleDeeds('paxos').includes(deed))).toEqual([
+      'truncation',
+      'view-change',
+      'misbehaviour-proved',
+      'equivocation',
+      'tentative-reply',
+      'tentative-undone',
+    ])
+    expect(deeds.filter((deed) => !possibleDeeds('pbft').includes(deed))).toEqual([
+      'member-added',
+      'member-removed',
+      'config-change',
+      'truncation',
+      'lease-read',
+      'index-read',
+      'follower-read',
+      'rest',
+      'true-hint',
+      'false-hint',
+    ])
   })
 })
 
@@ -53,7 +95,9 @@ function struckIn(protocol: ProtocolName, profile: Profile, phase: Phase, seeds:
     const plan = drawPlan(protocol, seed, { profile })
     aimed += plan.faults.filter(({ when }) => when === `in-${phase}`).length
     const { coverage, violation } = new Simulation(plan, {
-      onEvent: (event) => { if (event.kind === 'fault-began' && event.what.when === `in-${phase}` && event.phase === phase) met++ },
+      onEvent: (event) => {
+        if (event.kind === 'fault-began' && event.what.when === `in-${phase}` && event.phase === phase) met++
+      },
     }).run()
     expect(violation).toBeNull()
     for (const [kind, row] of Object.entries(coverage.cells)) if ((row[phase] ?? 0) > 0) kinds.add(kind)
@@ -62,9 +106,11 @@ function struckIn(protocol: ProtocolName, profile: Profile, phase: Phase, seeds:
 }
 
 describe('what is aimed at is hit', () => {
-  // So many seeds, and what came of them at least: of faults that wait for the phase the share that met it, and how many kinds did.
+  // So many seeds, and what came of them at least: of faults that wait for the phase the share that met it, and how
+  // many kinds did.
   it.each<readonly [ProtocolName, Profile, Phase, number, number, number]>([
-    ['raft', 'changes', 'reconfiguration', 15, 0.6, 14], ['paxos', 'changes', 'reconfiguration', 12, 0.5, 11],
+    ['raft', 'changes', 'reconfiguration', 15, 0.6, 14],
+    ['paxos', 'changes', 'reconfiguration', 12, 0.5, 11],
     ['raft', 'transfers', 'state-transfer', 15, 0.5, 12],
   ])('%s, %s: faults in %s', (protocol, profile, phase, seeds, shareMin, kindsMin) => {
     const { share, kinds } = struckIn(protocol, profile, phase, seeds)
@@ -82,7 +128,13 @@ describe('what is aimed at is hit', () => {
 })
 
 describe('the report of a night', () => {
-  const reportOf = (summary: CampaignSummary): NightlyReport => ({ protocol: 'raft', runs: [], joint: summary.report(1, 1), fewest: summary.fewest(), fullAfterSeeds: null })
+  const reportOf = (summary: CampaignSummary): NightlyReport => ({
+    protocol: 'raft',
+    runs: [],
+    joint: summary.report(1, 1),
+    fewest: summary.fewest(),
+    fullAfterSeeds: null,
+  })
 
   it('names what is empty, and is not clean with it', () => {
     const summary = new CampaignSummary('raft')
@@ -96,22 +148,42 @@ describe('the report of a night', () => {
   it('names every violating seed of a campaign with its invariant', () => {
     const outcome = runSeed('raft', 1, { profile: 'calm', faults: [] }, false)
     const summary = new CampaignSummary('raft')
-    for (const [seed, invariant] of [[7, 'Progress'], [9, 'Convergence']] as const) summary.add({ ...outcome, seed, violation: { invariant, source: '', atMs: 1, nodeId: null, message: 'Late.' } })
-    const lines = nightlyRunInWords({ name: 'calm', profile: 'calm', seeds: 2, report: summary.report(1, 1) }).split('\n')
-    expect(lines).toEqual([expect.stringContaining('2 violations'), '  seed 7: Progress: Late.', '  seed 9: Convergence: Late.'])
+    for (const [seed, invariant] of [
+      [7, 'Progress'],
+      [9, 'Convergence'],
+    ] as const)
+      summary.add({ ...outcome, seed, violation: { invariant, source: '', atMs: 1, nodeId: null, message: 'Late.' } })
+    const lines = nightlyRunInWords({ name: 'calm', profile: 'calm', seeds: 2, report: summary.report(1, 1) }).split(
+      '\n',
+    )
+    expect(lines).toEqual([
+      expect.stringContaining('2 violations'),
+      '  seed 7: Progress: Late.',
+      '  seed 9: Convergence: Late.',
+    ])
   })
 
   it('is clean with a full ledger, and not where anything was violated', () => {
     const outcome = runSeed('raft', 1, { profile: 'calm', faults: [] }, false)
-    const row = { 'idle': 1, 'election': 2, 'snapshot': 3, 'reconfiguration': 4, 'state-transfer': 5 }
+    const row = { idle: 1, election: 2, snapshot: 3, reconfiguration: 4, 'state-transfer': 5 }
     const coverage = {
-      cells: Object.fromEntries(possibleCells('raft').map(([kind]) => [kind, row])), deeds: Object.fromEntries(possibleDeeds('raft').map((deed) => [deed, 1])),
+      cells: Object.fromEntries(possibleCells('raft').map(([kind]) => [kind, row])),
+      deeds: Object.fromEntries(possibleDeeds('raft').map((deed) => [deed, 1])),
     }
     const full = new CampaignSummary('raft')
     full.add({ ...outcome, coverage })
     expect(isClean(reportOf(full))).toBe(true)
     expect(nightlyInWords(reportOf(full))).toContain('✓ no cell and no deed is empty')
-    full.add({ ...outcome, violation: { invariant: 'Election Safety', source: 'Raft, figure 3', atMs: 1, nodeId: null, message: 'Two lead.' } })
+    full.add({
+      ...outcome,
+      violation: {
+        invariant: 'Election Safety',
+        source: 'Raft, figure 3',
+        atMs: 1,
+        nodeId: null,
+        message: 'Two lead.',
+      },
+    })
     expect(isClean(reportOf(full))).toBe(false)
   })
 })

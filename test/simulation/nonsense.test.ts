@@ -7,7 +7,15 @@ import { SimulatedKeys } from '../../src/sim/signer'
 import { talkingNonsense } from './nonsense'
 
 const LIAR = 'n2'
-const SEEDS: Readonly<Record<ProtocolName, number>> = { raft: 100, paxos: 40, pbft: 15, 'primary-backup': 20, chain: 20, quorum: 10, 'multi-primary': 10 }
+const SEEDS: Readonly<Record<ProtocolName, number>> = {
+  raft: 100,
+  paxos: 40,
+  pbft: 15,
+  'primary-backup': 20,
+  chain: 20,
+  quorum: 10,
+  'multi-primary': 10,
+}
 /** No group that was not told so gets anywhere near. */
 const EPOCH_MAX = 2 ** 50
 /** None of these ends a process. */
@@ -15,20 +23,37 @@ const FAULTS: readonly string[] = ['partition', 'loss', 'pause', 'change-members
 /** Ends that the simulator itself brings about. */
 const PLANNED = ['it stays down', 'its machine is restarted', 'it was removed']
 
-/** Only the liar's own words are wrong. What a group of Raft or Paxos decides with one may be too: its invariants are not looked at. */
+/**
+ * Only the liar's own words are wrong. What a group of Raft or Paxos decides with one may be too: its invariants are
+ * not looked at.
+ */
 function withLiar(protocol: ProtocolName, { nodes, seed }: SimulationPlan): Adapter {
   const adapter = adapterOf(protocol)
   const members = Array.from({ length: nodes }, (_, i) => `n${i + 1}`)
-  const nonsense = { protocol, liar: LIAR, members, signer: new SimulatedKeys(seed).signerOf(LIAR), random: seededRandom(seed) }
+  const nonsense = {
+    protocol,
+    liar: LIAR,
+    members,
+    signer: new SimulatedKeys(seed).signerOf(LIAR),
+    random: seededRandom(seed),
+  }
   return {
-    ...adapter, invariants: [],
+    ...adapter,
+    invariants: [],
     begin: (plan) => {
       const adapted = adapter.begin(plan)
       const open = (nodeId: string, copy: number): ReturnType<typeof adapted.open> => {
         const inner = adapted.open(nodeId, copy)
         return nodeId === LIAR ? talkingNonsense(inner, nonsense) : inner
       }
-      return { open, issued: (command) => { adapted.issued(command) }, behave: () => undefined, countReplies: adapted.countReplies ?? null }
+      return {
+        open,
+        issued: (command) => {
+          adapted.issued(command)
+        },
+        behave: () => undefined,
+        countReplies: adapted.countReplies ?? null,
+      }
     },
   }
 }
@@ -39,14 +64,19 @@ function harmDone(protocol: ProtocolName, seed: number): string[] {
   const plan = { ...drawn, faults: drawn.faults.filter(({ kind }) => FAULTS.includes(kind)) }
   const harm: string[] = []
   const simulation = new Simulation(plan, {
-    adapter: withLiar(protocol, plan), isGoingOn: true,
-    onEvent: (event) => { if (event.kind === 'crash' && !PLANNED.includes(event.why)) harm.push(`${event.node} ended: ${event.why}`) },
+    adapter: withLiar(protocol, plan),
+    isGoingOn: true,
+    onEvent: (event) => {
+      if (event.kind === 'crash' && !PLANNED.includes(event.why)) harm.push(`${event.node} ended: ${event.why}`)
+    },
   })
   simulation.run()
-  for (const { id, term } of simulation.nodes()) if (id !== LIAR && (term ?? 0) > EPOCH_MAX) harm.push(`${id} believes in ${term}`)
+  for (const { id, term } of simulation.nodes())
+    if (id !== LIAR && (term ?? 0) > EPOCH_MAX) harm.push(`${id} believes in ${term}`)
   return harm
 }
 
 it.each(PROTOCOLS)('a member of %s that says nonsense ends and poisons no other', (protocol) => {
-  for (let seed = 1; seed <= SEEDS[protocol]; seed++) expect({ seed, harm: harmDone(protocol, seed) }).toEqual({ seed, harm: [] })
+  for (let seed = 1; seed <= SEEDS[protocol]; seed++)
+    expect({ seed, harm: harmDone(protocol, seed) }).toEqual({ seed, harm: [] })
 })

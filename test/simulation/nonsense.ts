@@ -1,6 +1,7 @@
 /**
- * A member that says nonsense: beside what its own correct machine says, it sends frames that decode and cannot be true. They are made of
- * what it has said and heard, with other numbers, texts and bytes in them, near the truth of the moment or as far off as numbers go.
+ * A member that says nonsense: beside what its own correct machine says, it sends frames that decode and cannot be
+ * true. They are made of what it has said and heard, with other numbers, texts and bytes in them, near the truth of the
+ * moment or as far off as numbers go.
  */
 import type { Random } from '../../src/core/base'
 import type { Effects, Frame, Protocol, ProtocolMachine, ProtocolName, Signer } from '../../src/core/machine'
@@ -21,7 +22,20 @@ const LIES_PER_FRAME = 0.5
 /** Of the member's own frames, how many it changes. */
 const TWISTED_SHARE = 0.2
 const EXTREMES = [0, 1, 127, 2 ** 20, 2 ** 28, 2 ** 32, 2 ** 44, 2 ** 48 - 1, 2 ** 52, 2 ** 53 - 2, 2 ** 53 - 1]
-const TEXTS = ['', 'n1', 'n3', 'command', 'no-op', 'stripped', 'configuration', 'members', 'forwarded', 'voter', 'learner', 'witness']
+const TEXTS = [
+  '',
+  'n1',
+  'n3',
+  'command',
+  'no-op',
+  'stripped',
+  'configuration',
+  'members',
+  'forwarded',
+  'voter',
+  'learner',
+  'witness',
+]
 
 interface Form {
   readonly decode: (bytes: Uint8Array) => unknown
@@ -35,28 +49,49 @@ interface Words extends Form {
 
 function wordsOf(protocol: ProtocolName, liar: string, members: readonly string[], signer: Signer): Words {
   switch (protocol) {
-    case 'raft': return {
-      decode: raft.decodeMessage, encode: raft.encodeMessage,
-      inner: [{ decode: raft.decodeConfiguration, encode: raft.encodeConfiguration }, { decode: (bytes) => raft.decodeSnapshotMeta(1, bytes), encode: raft.encodeSnapshotMeta }],
-    }
-    case 'paxos': return {
-      decode: paxos.decodeMessage, encode: paxos.encodeMessage,
-      inner: [
-        { decode: paxosForms.decodeConfiguration, encode: paxosForms.encodeConfiguration },
-        { decode: paxosForms.decodeSnapshotMeta, encode: paxosForms.encodeSnapshotMeta },
-      ],
-    }
-    case 'multi-primary': return {
-      decode: multi.decodeMessage, inner: [],
-      encode: (message: multi.Message) => multi.encodeMessage(message.kind === 'updates' ? { ...message, updates: message.updates.map(({ update }) => multi.encoded(update)) } : message),
-    }
-    case 'quorum': return { decode: quorum.decodeMessage, encode: ({ life, message }: { life: number; message: quorum.Message }) => quorum.encodeMessage(life, message), inner: [] }
+    case 'raft':
+      return {
+        decode: raft.decodeMessage,
+        encode: raft.encodeMessage,
+        inner: [
+          { decode: raft.decodeConfiguration, encode: raft.encodeConfiguration },
+          { decode: (bytes) => raft.decodeSnapshotMeta(1, bytes), encode: raft.encodeSnapshotMeta },
+        ],
+      }
+    case 'paxos':
+      return {
+        decode: paxos.decodeMessage,
+        encode: paxos.encodeMessage,
+        inner: [
+          { decode: paxosForms.decodeConfiguration, encode: paxosForms.encodeConfiguration },
+          { decode: paxosForms.decodeSnapshotMeta, encode: paxosForms.encodeSnapshotMeta },
+        ],
+      }
+    case 'multi-primary':
+      return {
+        decode: multi.decodeMessage,
+        inner: [],
+        encode: (message: multi.Message) =>
+          multi.encodeMessage(
+            message.kind === 'updates'
+              ? { ...message, updates: message.updates.map(({ update }) => multi.encoded(update)) }
+              : message,
+          ),
+      }
+    case 'quorum':
+      return {
+        decode: quorum.decodeMessage,
+        encode: ({ life, message }: { life: number; message: quorum.Message }) => quorum.encodeMessage(life, message),
+        inner: [],
+      }
     case 'primary-backup':
-    case 'chain': return { decode: ordered.decodeMessage, encode: ordered.encodeMessage, inner: [] }
+    case 'chain':
+      return { decode: ordered.decodeMessage, encode: ordered.encodeMessage, inner: [] }
     case 'pbft': {
       const group = new Group('simulated', liar, members, signer)
       return {
-        decode: (bytes) => decodeFrame(bytes)?.message ?? null, encode: (message: SignedMessage['message']) => signed(group, message),
+        decode: (bytes) => decodeFrame(bytes)?.message ?? null,
+        encode: (message: SignedMessage['message']) => signed(group, message),
         inner: [{ decode: pbftForms.decodeSnapshotMeta, encode: pbftForms.encodeSnapshotMeta }],
       }
     }
@@ -154,17 +189,22 @@ export function talkingNonsense(inner: Protocol, { protocol, liar, members, sign
     const bytes = frame && twister.twist(frame.bytes)
     return bytes ? [{ ...frame, to: others[random.integer(0, others.length)] as string, bytes }] : []
   }
-  const say = (frames: readonly Frame[]): Frame[] => frames.flatMap((frame) => {
-    remember(frame)
-    const twisted = random.next() < TWISTED_SHARE ? twister.twist(frame.bytes) : null
-    return [{ ...frame, bytes: twisted ?? frame.bytes }, ...(random.next() < LIES_PER_FRAME ? lie() : [])]
-  })
+  const say = (frames: readonly Frame[]): Frame[] =>
+    frames.flatMap((frame) => {
+      remember(frame)
+      const twisted = random.next() < TWISTED_SHARE ? twister.twist(frame.bytes) : null
+      return [{ ...frame, bytes: twisted ?? frame.bytes }, ...(random.next() < LIES_PER_FRAME ? lie() : [])]
+    })
   const twisting = (machine: ProtocolMachine): ProtocolMachine => {
     const drain = machine.drain.bind(machine)
     const receive = machine.receive.bind(machine)
     machine.drain = (): Effects => {
       const effects = drain()
-      return { ...effects, send: say(effects.send), persist: effects.persist && { ...effects.persist, thenSend: say(effects.persist.thenSend) } }
+      return {
+        ...effects,
+        send: say(effects.send),
+        persist: effects.persist && { ...effects.persist, thenSend: say(effects.persist.thenSend) },
+      }
     }
     machine.receive = (from, bytes) => {
       const kind = receive(from, bytes)

@@ -1,4 +1,7 @@
-/** The simulation of sharded clusters: that it repeats itself, that it notices bugs, and a sample of kills. `npm test` runs its campaigns beside this. */
+/**
+ * The simulation of sharded clusters: that it repeats itself, that it notices bugs, and a sample of kills. `npm test`
+ * runs its campaigns beside this.
+ */
 import { afterEach, expect, it } from 'vitest'
 import { derive } from '../../src/core/observe'
 import { drawShardPlan, KILL_CASES, ShardSimulation, shrinkShards, storyOf, type ShardPlan } from '../../src/sim'
@@ -8,39 +11,62 @@ import { plant } from './planted/switch'
 const SEEDS_MAX = 300
 /** The search begins at the seed that caught the bug last time. */
 const CAUGHT_BY: Readonly<Record<string, number>> = {
-  'shard/thaw-before-refuse': 26, 'shard/table-drawn-anew': 1, 'commit/told-before-decided': 19, 'commit/yes-before-committed': 3, 'commit/aborts-alone': 6, 'commit/silence-is-yes': 34,
-  'commit/last-decision-wins': 19, 'saga/undo-forward': 4, 'saga/undo-anew': 11, 'saga/undo-in-doubt': 4,
+  'shard/thaw-before-refuse': 26,
+  'shard/table-drawn-anew': 1,
+  'commit/told-before-decided': 19,
+  'commit/yes-before-committed': 3,
+  'commit/aborts-alone': 6,
+  'commit/silence-is-yes': 34,
+  'commit/last-decision-wins': 19,
+  'saga/undo-forward': 4,
+  'saga/undo-anew': 11,
+  'saga/undo-in-doubt': 4,
 }
 
-afterEach(() => { plant(null) })
+afterEach(() => {
+  plant(null)
+})
 
 function firstSeedFrom(from: number, isFound: (seed: number) => boolean): number | undefined {
   return Array.from({ length: SEEDS_MAX }, (_, i) => from + i).find(isFound)
 }
 
-it.each(['shards', 'transactions'] as const)('a plan of %s gives the same run after a round through JSON, also in steps and while it is watched', (profile) => {
-  const plan = drawShardPlan(profile, 2)
-  const watched = new ShardSimulation(JSON.parse(JSON.stringify(plan)) as ShardPlan, { onEvent: () => undefined })
-  watched.runUntil(2_000)
-  expect(derive(watched.moment(), 2_000).shards?.groups.length).toBeGreaterThanOrEqual(plan.groups)
-  expect(watched.run()).toEqual(new ShardSimulation(plan).run())
-})
+it.each(['shards', 'transactions'] as const)(
+  'a plan of %s gives the same run after a round through JSON, also in steps and while it is watched',
+  (profile) => {
+    const plan = drawShardPlan(profile, 2)
+    const watched = new ShardSimulation(JSON.parse(JSON.stringify(plan)) as ShardPlan, { onEvent: () => undefined })
+    watched.runUntil(2_000)
+    expect(derive(watched.moment(), 2_000).shards?.groups.length).toBeGreaterThanOrEqual(plan.groups)
+    expect(watched.run()).toEqual(new ShardSimulation(plan).run())
+  },
+)
 
-it.each(Array.from({ length: 6 }, (_, i) => (i * 32) % KILL_CASES))('kill %i meets its step, and everything ends', (seed) => {
-  const story = storyOf(drawShardPlan('kills', seed))
-  expect(story.some((line) => line.includes('This is over'))).toBe(true)
-  expect(story.at(-1)).toContain('Everything has ended')
-})
+it.each(Array.from({ length: 6 }, (_, i) => (i * 32) % KILL_CASES))(
+  'kill %i meets its step, and everything ends',
+  (seed) => {
+    const story = storyOf(drawShardPlan('kills', seed))
+    expect(story.some((line) => line.includes('This is over'))).toBe(true)
+    expect(story.at(-1)).toContain('Everything has ended')
+  },
+)
 
 it.each(PLANTED_SHARD_BUGS)('$id is caught by its invariant', ({ id, profile, violates }) => {
   plant(id)
   const named = violates.slice(0, violates.indexOf(':'))
-  expect(firstSeedFrom(CAUGHT_BY[id] ?? 2, (seed) => named.includes(new ShardSimulation(drawShardPlan(profile, seed)).run().violation?.invariant ?? 'nothing'))).toBeDefined()
+  expect(
+    firstSeedFrom(CAUGHT_BY[id] ?? 2, (seed) =>
+      named.includes(new ShardSimulation(drawShardPlan(profile, seed)).run().violation?.invariant ?? 'nothing'),
+    ),
+  ).toBeDefined()
 })
 
 it('three-phase commit has a mixed outcome in a drawn plan that is not synchronous, and that is no violation', () => {
   const reportOf = (seed: number) => new ShardSimulation(drawShardPlan('three-phase', seed)).run()
-  expect(reportOf(firstSeedFrom(2, (seed) => reportOf(seed).mixedOutcome !== null) ?? 0)).toMatchObject({ violation: null, figures: { transactions: { mixed: 1 } } })
+  expect(reportOf(firstSeedFrom(2, (seed) => reportOf(seed).mixedOutcome !== null) ?? 0)).toMatchObject({
+    violation: null,
+    figures: { transactions: { mixed: 1 } },
+  })
 })
 
 it('a failing plan is made short, and its story ends with what broke', () => {

@@ -11,8 +11,11 @@ const OTHER_SEEDS = Number(process.env['THEORY_SEEDS'] ?? 0)
 const SEED_STEP = 10_007
 const FIRST_OTHER = Number(process.env['THEORY_SEED'] ?? Date.now() % 2 ** 30)
 
-describe.each(SCENARIOS.filter((scenario) => !needsProcesses(scenario)).map((scenario) => [scenario.id, scenario] as const))('%s', (_id, scenario) => {
-  const seeds = OTHER_SEEDS === 0 ? [scenario.seed] : Array.from({ length: OTHER_SEEDS }, (_, i) => FIRST_OTHER + i * SEED_STEP)
+describe.each(
+  SCENARIOS.filter((scenario) => !needsProcesses(scenario)).map((scenario) => [scenario.id, scenario] as const),
+)('%s', (_id, scenario) => {
+  const seeds =
+    OTHER_SEEDS === 0 ? [scenario.seed] : Array.from({ length: OTHER_SEEDS }, (_, i) => FIRST_OTHER + i * SEED_STEP)
 
   it.each(['holds', 'breaks'] as const)('%s as the theory says', (half) => {
     for (const seed of seeds) {
@@ -30,15 +33,26 @@ describe.each(SCENARIOS.filter((scenario) => !needsProcesses(scenario)).map((sce
   it.runIf(scenario.runs.kind === 'simulation')('violates no other invariant of the simulator while it holds', () => {
     for (const { plan } of seeds.flatMap((seed) => plansOf(scenario, settingsOf(scenario, 'holds'), seed))) {
       const { clients = [], patienceMs = 0 } = plan.script ?? {}
-      expect(new Simulation({ ...plan, script: { clients, patienceMs } }).run().violation, `seed ${plan.seed}`).toBeNull()
+      expect(
+        new Simulation({ ...plan, script: { clients, patienceMs } }).run().violation,
+        `seed ${plan.seed}`,
+      ).toBeNull()
     }
   })
 
   it.runIf(scenario.runs.kind === 'simulation')('gives a verdict at the ends of every assumption', () => {
     for (const assumption of scenario.assumptions) {
-      const ends = assumption.kind === 'slider' ? [assumption.min, assumption.max] : assumption.kind === 'choice' ? assumption.options.map(({ value }) => value) : [true, false]
+      const ends =
+        assumption.kind === 'slider'
+          ? [assumption.min, assumption.max]
+          : assumption.kind === 'choice'
+            ? assumption.options.map(({ value }) => value)
+            : [true, false]
       for (const value of ends.filter((each) => each !== assumption.value)) {
-        const { outcome, sentence } = new Inquiry(scenario, { half: 'holds', settings: { [assumption.id]: value } }).step()
+        const { outcome, sentence } = new Inquiry(scenario, {
+          half: 'holds',
+          settings: { [assumption.id]: value },
+        }).step()
         expect(outcome, `${assumption.id} = ${String(value)}: ${sentence.en}`).not.toBe('undecided')
       }
     }
@@ -46,8 +60,12 @@ describe.each(SCENARIOS.filter((scenario) => !needsProcesses(scenario)).map((sce
 })
 
 it('forks a run with shards: its past stays, and the checker judges the new future', () => {
-  const trialOf = (...forks: ShardFork[]) => shardTrial(twoPhaseCommit.runs, { ...settingsOf(twoPhaseCommit, 'holds'), downMs: 3_000 }, 1, forks)
-  const [first, forked] = [trialOf(), trialOf({ kind: 'cut', whom: { group: 1, who: 'all' }, atMs: 15_000, untilMs: 25_000 })]
+  const trialOf = (...forks: ShardFork[]) =>
+    shardTrial(twoPhaseCommit.runs, { ...settingsOf(twoPhaseCommit, 'holds'), downMs: 3_000 }, 1, forks)
+  const [first, forked] = [
+    trialOf(),
+    trialOf({ kind: 'cut', whom: { group: 1, who: 'all' }, atMs: 15_000, untilMs: 25_000 }),
+  ]
   const pastOf = ({ sides }: typeof first) => sides[0]?.shards?.steps.filter(({ atMs }) => atMs < 15_000)
   expect(pastOf(forked)).toEqual(pastOf(first))
   expect(forked.sides[0]?.shards?.outages.at(-1)).toMatchObject({ group: 1, kind: 'cut', fromMs: 15_000 })

@@ -70,6 +70,11 @@ export default {
       const problem = typeof specifier === 'string' ? importProblem(file, specifier) : undefined
       if (problem) context.report({ node, ...problem })
     }
-    return { ImportDeclaration: check, ExportNamedDeclaration: check, ExportAllDeclaration: check, ImportExpression: check }
+    return {
+      ImportDeclaration: check,
+      ExportNamedDeclaration: check,
+      ExportAllDeclaration: check,
+      ImportExpression: check,
+    }
   },
 }

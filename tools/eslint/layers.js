@@ -22,9 +22,27 @@ export const LAYERS = [
   row('src/core/shards', [...WORDS, 'src/core/machine', 'src/core/statemachine']),
   row('src/core/observe', [...WORDS, 'src/core/machine', 'src/core/quorum', 'src/core/shards']),
   // The state of keys is what both stores share.
-  row('src/core/replication/*', [...WORDS, 'src/core/clock', 'src/core/machine', 'src/core/quorum', 'src/core/replication/keys', 'src/core/statemachine']),
-  row('src/core/protocols', ['src/core/base', 'src/core/machine', ...['raft', 'paxos', 'pbft', 'replication/ordered', 'replication/quorum', 'replication/multi-primary'].map((name) => `src/core/${name}/description`)]),
-  row('src/contract', [...WORDS, 'src/core/host', 'src/core/machine', 'src/core/observe', 'src/core/protocols', 'src/core/shards'], false, ['valibot']),
+  row('src/core/replication/*', [
+    ...WORDS,
+    'src/core/clock',
+    'src/core/machine',
+    'src/core/quorum',
+    'src/core/replication/keys',
+    'src/core/statemachine',
+  ]),
+  row('src/core/protocols', [
+    'src/core/base',
+    'src/core/machine',
+    ...['raft', 'paxos', 'pbft', 'replication/ordered', 'replication/quorum', 'replication/multi-primary'].map(
+      (name) => `src/core/${name}/description`,
+    ),
+  ]),
+  row(
+    'src/contract',
+    [...WORDS, 'src/core/host', 'src/core/machine', 'src/core/observe', 'src/core/protocols', 'src/core/shards'],
+    false,
+    ['valibot'],
+  ),
   // Both ends of the contract, for every transport.
   row('src/wire', ['src/contract', 'src/core/base'], false, ['valibot']),
   row('src/runtime/ports', ['src/core']),
@@ -46,32 +64,102 @@ export const LAYERS = [
   row('src/main/console/words', ['src/contract', 'src/core', 'src/main/console/engines/table']),
   row('src/main/console/health', ['src/contract', 'src/core', 'src/wire', 'src/main/console/words'], true, ['valibot']),
   // It makes the keys of its clusters, runs their members on hosts, and changes them by operations.
-  row('src/main/console/sandbox', ['src/contract', 'src/core', 'src/runtime/trust', 'src/main/console/hosts', 'src/main/console/operations', 'src/main/console/time'], true, ['shamir-secret-sharing', 'valibot']),
+  row(
+    'src/main/console/sandbox',
+    [
+      'src/contract',
+      'src/core',
+      'src/runtime/trust',
+      'src/main/console/hosts',
+      'src/main/console/operations',
+      'src/main/console/time',
+    ],
+    true,
+    ['shamir-secret-sharing', 'valibot'],
+  ),
   // A client of the clusters that have no leader.
-  row('src/main/console/conflicts', ['src/contract', 'src/core', 'src/wire', 'src/runtime/client', 'src/runtime/trust'], true),
+  row(
+    'src/main/console/conflicts',
+    ['src/contract', 'src/core', 'src/wire', 'src/runtime/client', 'src/runtime/trust'],
+    true,
+  ),
   // A client for the transactions and sagas of the window.
-  row('src/main/console/transactions', ['src/contract', 'src/core', 'src/wire', 'src/runtime/client', 'src/runtime/signer', 'src/runtime/trust'], true),
+  row(
+    'src/main/console/transactions',
+    ['src/contract', 'src/core', 'src/wire', 'src/runtime/client', 'src/runtime/signer', 'src/runtime/trust'],
+    true,
+  ),
   // It runs scenarios on a scratch console, as a user and as a client of its cluster.
-  row('src/main/console/theory', ['src/contract', 'src/core', 'src/wire', 'src/theory', 'src/runtime/client', 'src/runtime/trust'], true),
+  row(
+    'src/main/console/theory',
+    ['src/contract', 'src/core', 'src/wire', 'src/theory', 'src/runtime/client', 'src/runtime/trust'],
+    true,
+  ),
   // Other machines are reached over SSH.
-  row('src/main/console/hosts', ['src/contract', 'src/core', 'src/wire', 'src/main/ssh', 'src/main/installed'], true, ['valibot']),
+  row('src/main/console/hosts', ['src/contract', 'src/core', 'src/wire', 'src/main/ssh', 'src/main/installed'], true, [
+    'valibot',
+  ]),
   row('src/main/console/operations', ['src/contract', 'src/core', 'src/main/console/hosts'], true, ['valibot']),
   row('src/main/console/history', ['src/contract', 'src/core', 'src/wire'], true, ['better-sqlite3', 'valibot']),
-  row('src/main/console/engines', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, ['valibot', ...CLIENTS]),
+  row('src/main/console/engines', ['src/contract', 'src/core', 'src/wire', 'src/main/console/time'], true, [
+    'valibot',
+    ...CLIENTS,
+  ]),
   // It makes a certificate for its handshakes.
   row('src/main/console/handshakes', ['src/contract', 'src/runtime/trust'], true),
   // What every HTTP port has.
   row('src/main/listening', [], true),
-  row('src/main/console/metrics', ['src/contract', 'src/core', 'src/wire', 'src/main/listening', 'src/main/console/data-directory'], true),
+  row(
+    'src/main/console/metrics',
+    ['src/contract', 'src/core', 'src/wire', 'src/main/listening', 'src/main/console/data-directory'],
+    true,
+  ),
   // Engines say what their members export, and their way to read pages passes tunnels.
-  row('src/main/console/canary', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines', 'src/main/console/time'], true, ['valibot']),
-  row('src/main/console/dependencies', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'], true, ['valibot']),
-  row('src/main/console/prometheus', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'], true, ['valibot']),
+  row(
+    'src/main/console/canary',
+    ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines', 'src/main/console/time'],
+    true,
+    ['valibot'],
+  ),
+  row('src/main/console/dependencies', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'], true, [
+    'valibot',
+  ]),
+  row('src/main/console/prometheus', ['src/contract', 'src/core', 'src/wire', 'src/main/console/engines'], true, [
+    'valibot',
+  ]),
   // How a host is reached: configuration, known keys, connections. The console and the command line use it.
   row('src/main/ssh', ['src/contract', 'src/core'], true, ['ssh2', 'valibot']),
-  row('src/main/console', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/ssh'], true, ['valibot', 'electron']),
-  row('src/main/serve', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/installed', 'src/main/listening'], true, ['ws', 'valibot']),
-  row('src/main/cli', ['src/contract', 'src/core', 'src/wire', 'src/sim', 'src/theory', 'src/main/ssh', 'src/runtime/client', 'src/runtime/driver', 'src/runtime/ports', 'src/runtime/signer', 'src/runtime/trust', 'src/main/console', 'src/main/serve', 'src/main/installed'], true, ['commander', 'ws', 'valibot']),
+  row('src/main/console', ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/ssh'], true, [
+    'valibot',
+    'electron',
+  ]),
+  row(
+    'src/main/serve',
+    ['src/contract', 'src/core', 'src/wire', 'src/main/console', 'src/main/installed', 'src/main/listening'],
+    true,
+    ['ws', 'valibot'],
+  ),
+  row(
+    'src/main/cli',
+    [
+      'src/contract',
+      'src/core',
+      'src/wire',
+      'src/sim',
+      'src/theory',
+      'src/main/ssh',
+      'src/runtime/client',
+      'src/runtime/driver',
+      'src/runtime/ports',
+      'src/runtime/signer',
+      'src/runtime/trust',
+      'src/main/console',
+      'src/main/serve',
+      'src/main/installed',
+    ],
+    true,
+    ['commander', 'ws', 'valibot'],
+  ),
   row('src/preload', ['src/contract'], false, ['electron']),
   row(`${R}/ui`, [], false, ['vue', 'reka-ui', 'lucide-vue-next']),
   // Ambient types only; every folder below has a row of its own.
@@ -79,9 +167,21 @@ export const LAYERS = [
   row(`${R}/bridge`, ['src/contract', 'src/core/base', 'src/wire'], false, []),
   // A console made up in the page, for development and tests: it derives its alerts and events as the real one does.
   row(`${R}/bridge/fake`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`], false, []),
-  row(`${R}/composables`, ['src/contract', 'src/core', 'src/wire', `${R}/bridge`, `${R}/ui/intl`, `${R}/ui/ticking`], false, ['vue', 'pinia', 'vue-i18n', 'chart.js']),
+  row(
+    `${R}/composables`,
+    ['src/contract', 'src/core', 'src/wire', `${R}/bridge`, `${R}/ui/intl`, `${R}/ui/ticking`],
+    false,
+    ['vue', 'pinia', 'vue-i18n', 'chart.js'],
+  ),
   // Parts of screens that several screens show, drawn with the components.
-  ...['consensus', 'drawing', 'engines', 'fence', 'history', 'sandbox', 'shards', 'spans'].map((each) => row(`${R}/composables/${each}`, ['src/contract', 'src/core', `${R}/bridge`, `${R}/composables`, `${R}/ui`], false, ['vue', 'pinia', 'vue-i18n', 'lucide-vue-next'])),
+  ...['consensus', 'drawing', 'engines', 'fence', 'history', 'sandbox', 'shards', 'spans'].map((each) =>
+    row(`${R}/composables/${each}`, ['src/contract', 'src/core', `${R}/bridge`, `${R}/composables`, `${R}/ui`], false, [
+      'vue',
+      'pinia',
+      'vue-i18n',
+      'lucide-vue-next',
+    ]),
+  ),
   row(`${R}/composables/incidents`, [...FEATURE_MAY, 'src/wire'], false, VUE),
   row(`${R}/composables/groups`, FEATURE_MAY, false, VUE),
   row(`${R}/composables/ranking`, FEATURE_MAY, false, VUE),
@@ -90,5 +190,10 @@ export const LAYERS = [
   row(`${R}/features/simulator`, [...FEATURE_MAY, 'src/sim'], false, VUE),
   row(`${R}/features/theory`, [...FEATURE_MAY, 'src/sim', 'src/theory'], false, VUE),
   row(`${R}/features/*`, FEATURE_MAY, false, [...VUE, 'chart.js', '@tanstack/vue-virtual', 'reka-ui']),
-  row(`${R}/app`, ['src/contract', 'src/core', 'src/wire', R], false, [...VUE, 'reka-ui', '@fontsource-variable/inter', '@fontsource-variable/jetbrains-mono']),
+  row(`${R}/app`, ['src/contract', 'src/core', 'src/wire', R], false, [
+    ...VUE,
+    'reka-ui',
+    '@fontsource-variable/inter',
+    '@fontsource-variable/jetbrains-mono',
+  ]),
 ]

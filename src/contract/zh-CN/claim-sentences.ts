@@ -15,7 +15,8 @@ export default {
   'margin.ineligible': '{names} 无法接管：{reasonKey}（{setting}）。',
   'margin.dependency.none': '它依赖的 {name} 只要失去一个成员，写入就会停止。',
   'margin.dependency.more': '可失去 {canLose} 个，受它依赖的 {name} 限制。',
-  'margin.dependency.failsafe': '可失去 {canLose} 个：失去它依赖的 {name} 后，failsafe 模式能保住主节点，但无法故障转移。',
+  'margin.dependency.failsafe':
+    '可失去 {canLose} 个：失去它依赖的 {name} 后，failsafe 模式能保住主节点，但无法故障转移。',
   'margin.dependency.unknown': '余量未知：它依赖的 {name} 未被观测到。',
   'groups.unobserved': '{total} 个{nounsKey}中有 {count} 个的余量未知。',
   'groups.one.unobserved': '{kindKey} {group} 的余量未知。',

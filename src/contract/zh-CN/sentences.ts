@@ -35,7 +35,8 @@ export default {
   'waits.standbys': '{leader} 的每次提交都要等待 {count} 个备库，而能确认的有 {present} 个。',
   'waits.primary.manual': '没有主节点，也不会自动提升备库。',
   'waits.primary.automatic': '没有主节点，备库尚未接管。',
-  'waits.primary.unattached': '已接入的成员中没有主节点。{name} 收不到其复制源 {source} 的数据，而该复制源尚未接入：请添加 Quorate 能访问到它的地址。',
+  'waits.primary.unattached':
+    '已接入的成员中没有主节点。{name} 收不到其复制源 {source} 的数据，而该复制源尚未接入：请添加 Quorate 能访问到它的地址。',
   'waits.nobody': '没有成员应答。',
   'store.on-one-disk': '{count} 个已确认的更新只存在于一块磁盘上。',
   'store.stranded': '最后一次应答时，有 {count} 个已确认的更新只在 {names} 上。',
@@ -201,9 +202,12 @@ export default {
   'issue.quorum-lost': '失去法定人数。{voters} 个投票成员中有 {answering} 个应答，需要 {needed} 个。写入已停止。',
   'issue.quorum-lost-one': '失去法定人数。{voters} 个投票成员中有 {answering} 个应答，需要 {needed} 个。写入已停止。',
   'issue.quorum-lost-all': '失去法定人数。{voters} 个成员均无应答。写入已停止。',
-  'issue.no-leader': '没有领导者。{voters} 个投票成员中有 {answering} 个应答，认同同一个领导者的不足 {needed} 个。写入已停止。',
-  'issue.quorum-at-risk': '法定人数有风险。{voters} 个投票成员中有 {agreeing} 个认同，需要 {needed} 个。再失去一个就会停止写入。',
-  'issue.quorum-at-risk-one': '法定人数有风险。{voters} 个投票成员中有 {agreeing} 个认同，需要 {needed} 个。再失去一个就会停止写入。',
+  'issue.no-leader':
+    '没有领导者。{voters} 个投票成员中有 {answering} 个应答，认同同一个领导者的不足 {needed} 个。写入已停止。',
+  'issue.quorum-at-risk':
+    '法定人数有风险。{voters} 个投票成员中有 {agreeing} 个认同，需要 {needed} 个。再失去一个就会停止写入。',
+  'issue.quorum-at-risk-one':
+    '法定人数有风险。{voters} 个投票成员中有 {agreeing} 个认同，需要 {needed} 个。再失去一个就会停止写入。',
   'issue.members-disagree.leader': '成员对谁是领导者有分歧。{views}。',
   'issue.members-disagree.fence': '成员对当前纪元有分歧。{views}。',
   'issue.members-disagree.members': '成员对成员名单有分歧。{views}。',
@@ -225,7 +229,8 @@ export default {
   'issue.engine-alarm': '{name} 发出告警 {alarm}：{text}',
   'issue.two-primaries.alike': '{names} 都在作为主节点接受写入，数据正在分叉。',
   'issue.two-primaries.views': '{names} 在彼此分离的视图中接受写入，数据正在分叉。',
-  'issue.two-primaries.one-old': '{names} 都在作为主节点接受写入。{name} 仍处于已被{fenceKey} {later} 取代的{fenceKey} {fence}。',
+  'issue.two-primaries.one-old':
+    '{names} 都在作为主节点接受写入。{name} 仍处于已被{fenceKey} {later} 取代的{fenceKey} {fence}。',
   'issue.standby-astray.left-behind': '{name} 停留在{fenceKey} {fence}；{leader} 在{fenceKey} {later} 中写入。',
   'issue.standby-astray.detached': '{name} 没有从主节点 {leader} 收到任何数据。',
 
@@ -272,8 +277,10 @@ export default {
   'cause.standby.detached': '它无法连接主节点、没有复制权限，或在跟随其他服务器。',
 
   'advice.check-node': '查看其主机上的进程和日志；若进程已结束，请重新启动。',
-  'advice.check-old-primary': '查看其主机上的进程和日志。若它原是主库且已有其他成员接管，只能将它作为新主库的备库启动。',
-  'advice.refill': '用其他成员重新填充它：在实验室中操作，或使用命令 quorate cluster member refill。如果剩下的成员太少，quorate cluster recover 会说明如何继续。',
+  'advice.check-old-primary':
+    '查看其主机上的进程和日志。若它原是主库且已有其他成员接管，只能将它作为新主库的备库启动。',
+  'advice.refill':
+    '用其他成员重新填充它：在实验室中操作，或使用命令 quorate cluster member refill。如果剩下的成员太少，quorate cluster recover 会说明如何继续。',
   'advice.save-data': '停止写入该集群，并首先复制此成员的数据目录：它仍保存着其他成员丢失的内容。然后替换该成员。',
   'advice.replace-member': '替换它：它确认过的内容和投过的票都不可靠。然后查明丢失了什么。',
   'advice.check-credentials': '请重新输入凭据。',
@@ -290,12 +297,14 @@ export default {
   'advice.check-network': '检查主机的负载，以及它们之间的网络：路由、防火墙、丢包。',
   'advice.check-load': '检查该主机的处理器、磁盘和网络负载。',
   'advice.restore-members': '在更改其他任何东西之前，先恢复缺失的成员。',
-  'advice.restore-majority': '恢复成员，直到多数应答。只有当它们永远不会回来时，才在没有它们的情况下继续：由 Quorate 运行的集群可在实验室中做到。',
+  'advice.restore-majority':
+    '恢复成员，直到多数应答。只有当它们永远不会回来时，才在没有它们的情况下继续：由 Quorate 运行的集群可在实验室中做到。',
   'advice.check-links': '检查成员之间的链路，以及它们的时钟和磁盘。',
   'advice.stop-writes': '停止向此集群写入，并查明哪个成员持有正确的数据。',
   'advice.compare-matrix': '在分歧矩阵中比较各成员；检查与众不同者的链路。',
   'advice.check-follower': '检查该跟随者的磁盘和网络，并观察延迟是否缩小。',
-  'advice.replace-liar': '停止该成员，不要相信它持有的数据。若只有一个成员指控它，也应怀疑指控者。修复后，可在实验室中重新信任它。',
+  'advice.replace-liar':
+    '停止该成员，不要相信它持有的数据。若只有一个成员指控它，也应怀疑指控者。修复后，可在实验室中重新信任它。',
   'advice.alarm.nospace': '先压缩，再逐个成员整理碎片，或提高配额。解除告警后写入即可恢复。',
   'advice.alarm.corrupt': '停止告警所指的成员，保留其数据副本并替换该成员，然后解除告警。',
   'advice.restore-votes': '请恢复一个缺失的成员。有了见证者，集群可以移出更多成员。',
@@ -349,7 +358,8 @@ export default {
   'event.agreement': '成员重新达成一致。',
 
   'notice.history.set-aside-corrupt': '历史记录无法读取，已另存为 {file}，并新建了一份。',
-  'notice.history.set-aside-newer': '历史记录由更新版本的 Quorate 写入（格式 {version}），已另存为 {file}，并新建了一份。',
+  'notice.history.set-aside-newer':
+    '历史记录由更新版本的 Quorate 写入（格式 {version}），已另存为 {file}，并新建了一份。',
   'notice.history.removed': '历史文件 {file} 在使用中被移除，已新建了一份。',
   'notice.history.disk-full': '磁盘已满：历史未在记录。有空间后会继续记录。',
   'notice.history.not-writable': '历史文件 {file} 无法写入：历史未在记录。',

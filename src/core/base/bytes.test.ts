@@ -4,13 +4,18 @@ import { ByteReader, ByteWriter, fromHex, toHex, utf8Decode, utf8Encode } from '
 
 describe('varints', () => {
   it('give back all safe integers, however many were written', () => {
-    fc.assert(fc.property(fc.array(fc.oneof(fc.nat(300), fc.nat({ max: Number.MAX_SAFE_INTEGER })), { maxLength: 400 }), (values) => {
-      const writer = new ByteWriter()
-      for (const value of values) writer.varint(value)
-      const reader = new ByteReader(writer.bytes)
-      expect(values.map(() => reader.varint())).toEqual(values)
-      expect(reader.finished).toBe(true)
-    }))
+    fc.assert(
+      fc.property(
+        fc.array(fc.oneof(fc.nat(300), fc.nat({ max: Number.MAX_SAFE_INTEGER })), { maxLength: 400 }),
+        (values) => {
+          const writer = new ByteWriter()
+          for (const value of values) writer.varint(value)
+          const reader = new ByteReader(writer.bytes)
+          expect(values.map(() => reader.varint())).toEqual(values)
+          expect(reader.finished).toBe(true)
+        },
+      ),
+    )
   })
 
   it('refuse what is longer than needed, larger than 2^53 - 1, or cut', () => {
@@ -36,26 +41,45 @@ describe('UTF-8', () => {
 
   it('equals the platform for any text', () => {
     const unit = fc.oneof(fc.nat(0xffff), fc.integer({ min: 0xd7fe, max: 0xe001 }), fc.nat(0x80))
-    fc.assert(fc.property(fc.array(unit, { maxLength: 30 }).map((units) => String.fromCharCode(...units)), (text) => {
-      const expected = encoder.encode(text)
-      expect(String(utf8Encode(text))).toBe(String(expected))
-      expect(utf8Decode(expected)).toBe(lenient.decode(expected))
-    }))
+    fc.assert(
+      fc.property(
+        fc.array(unit, { maxLength: 30 }).map((units) => String.fromCharCode(...units)),
+        (text) => {
+          const expected = encoder.encode(text)
+          expect(String(utf8Encode(text))).toBe(String(expected))
+          expect(utf8Decode(expected)).toBe(lenient.decode(expected))
+        },
+      ),
+    )
   })
 
   it('equals the platform for any bytes', () => {
-    const byte = fc.oneof(fc.nat(255), fc.constantFrom(0xc0, 0xc2, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0x80, 0x9f, 0xa0, 0xbf))
-    fc.assert(fc.property(fc.array(byte, { maxLength: 5 }), (bytes) => utf8Decode(Uint8Array.from(bytes)) === strictly(Uint8Array.from(bytes))))
+    const byte = fc.oneof(
+      fc.nat(255),
+      fc.constantFrom(0xc0, 0xc2, 0xe0, 0xed, 0xef, 0xf0, 0xf4, 0x80, 0x9f, 0xa0, 0xbf),
+    )
+    fc.assert(
+      fc.property(
+        fc.array(byte, { maxLength: 5 }),
+        (bytes) => utf8Decode(Uint8Array.from(bytes)) === strictly(Uint8Array.from(bytes)),
+      ),
+    )
   })
 })
 
 describe('a reader', () => {
   it('never reads past the end', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 20 }), fc.array(fc.constantFrom('byte', 'varint', 'sized', 'text'), { maxLength: 12 }), (bytes, calls) => {
-      const reader = new ByteReader(bytes)
-      for (const call of calls) reader[call as 'byte']()
-      expect(reader.at).toBeLessThanOrEqual(bytes.length)
-    }))
+    fc.assert(
+      fc.property(
+        fc.uint8Array({ maxLength: 20 }),
+        fc.array(fc.constantFrom('byte', 'varint', 'sized', 'text'), { maxLength: 12 }),
+        (bytes, calls) => {
+          const reader = new ByteReader(bytes)
+          for (const call of calls) reader[call as 'byte']()
+          expect(reader.at).toBeLessThanOrEqual(bytes.length)
+        },
+      ),
+    )
   })
 })
 

@@ -1,6 +1,7 @@
 /**
- * Binary reading and writing for frames and records: unsigned LEB128 varints up to 2^53 - 1, raw bytes, UTF-8 text.
- * A reader is total: past the end, or on bytes that mean nothing, `failed` becomes true and every further read gives 0 or empty.
+ * Binary reading and writing for frames and records: unsigned LEB128 varints up to 2^53 - 1, raw bytes, UTF-8 text. A
+ * reader is total: past the end, or on bytes that mean nothing, `failed` becomes true and every further read gives 0 or
+ * empty.
  */
 const EMPTY = new Uint8Array(0)
 const TWO_28 = 0x1000_0000
@@ -180,7 +181,10 @@ export class ByteReader {
     return flag === 1
   }
 
-  /** How many items there are, then each, of at least `itemBytesMin` bytes: a number that cannot be true allocates nothing. */
+  /**
+   * How many items there are, then each, of at least `itemBytesMin` bytes: a number that cannot be true allocates
+   * nothing.
+   */
   list<Item>(read: (reader: this) => Item, itemBytesMin = 1): Item[] {
     const count = this.varint()
     if (count * itemBytesMin > this.left) this.fail()
@@ -243,7 +247,7 @@ export const utf8Decode = (bytes: Uint8Array): string | null => decodeText(bytes
 
 function decodeText(bytes: Uint8Array, from: number, to: number): string | null {
   let text = ''
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const first = bytes[at++] as number
     if (first < 0x80) {
       text += String.fromCharCode(first)
@@ -289,6 +293,7 @@ export function fromHex(hex: string): Uint8Array {
   // The low four bits of the code of '7' are 7; those of 'a' and 'A' are 1, and letters have bit 6 set.
   const digit = (code: number): number => (code & 15) + 9 * (code >> 6)
   const bytes = new Uint8Array(hex.length >> 1)
-  for (let i = 0; i < bytes.length; i++) bytes[i] = (digit(hex.charCodeAt(2 * i)) << 4) | digit(hex.charCodeAt(2 * i + 1))
+  for (let i = 0; i < bytes.length; i++)
+    bytes[i] = (digit(hex.charCodeAt(2 * i)) << 4) | digit(hex.charCodeAt(2 * i + 1))
   return bytes
 }

@@ -1,11 +1,13 @@
 /** JSON in which whole numbers beyond 2^53 stay exact. */
 
-// Strings piece by piece: an alternative for each character overflows the stack of the matcher on long ones. A string without its end matches too, so that it is read only once.
+// Strings piece by piece: an alternative for each character overflows the stack of the matcher on long ones. A string
+// without its end matches too, so that it is read only once.
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g
 const LONG_NUMBER = /\d{16}/
 const MARK = '\u0000bigint:'
 
-const isWhole = (token: string, digitsMax: number): boolean => token.length - (token.startsWith('-') ? 1 : 0) <= digitsMax && /^-?\d+$/.test(token)
+const isWhole = (token: string, digitsMax: number): boolean =>
+  token.length - (token.startsWith('-') ? 1 : 0) <= digitsMax && /^-?\d+$/.test(token)
 
 function marked(token: string, digitsMax: number): string {
   if (token.startsWith('"') || !isWhole(token, digitsMax) || Number.isSafeInteger(Number(token))) return token
@@ -14,7 +16,10 @@ function marked(token: string, digitsMax: number): string {
 
 /** In place. JSON.parse with a reviver does the same several times slower. */
 function restored(value: unknown, digitsMax: number): unknown {
-  if (typeof value === 'string') return value.startsWith(MARK) && isWhole(value.slice(MARK.length), digitsMax) ? BigInt(value.slice(MARK.length)) : value
+  if (typeof value === 'string')
+    return value.startsWith(MARK) && isWhole(value.slice(MARK.length), digitsMax)
+      ? BigInt(value.slice(MARK.length))
+      : value
   if (value === null || typeof value !== 'object') return value
   const fields = value as Record<string, unknown>
   for (const name of Object.keys(fields)) {
@@ -24,7 +29,10 @@ function restored(value: unknown, digitsMax: number): unknown {
   return value
 }
 
-/** Undefined where the text is no JSON. A number of more than `digitsMax` digits is rounded: a bigint of millions of them takes minutes to read and write. */
+/**
+ * Undefined where the text is no JSON. A number of more than `digitsMax` digits is rounded: a bigint of millions of
+ * them takes minutes to read and write.
+ */
 export function parseExactJson(text: string, digitsMax = Infinity): unknown {
   try {
     if (!LONG_NUMBER.test(text)) return JSON.parse(text)

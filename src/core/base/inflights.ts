@@ -1,6 +1,8 @@
 import { assert } from './assert'
 
-/** The window of messages under way to one member: a ring of the last index of each, with its bytes. Bounded by both. */
+/**
+ * The window of messages under way to one member: a ring of the last index of each, with its bytes. Bounded by both.
+ */
 export class Inflights {
   readonly #messagesMax: number
   readonly #bytesMax: number

@@ -16,7 +16,8 @@ function unpack(_key: string, value: unknown): unknown {
   if (keys.length !== 1) return value
   const record = value as Record<string, unknown>
   if (typeof record['$bigint'] === 'string' && /^-?\d{1,40}$/.test(record['$bigint'])) return BigInt(record['$bigint'])
-  if (typeof record['$bytes'] === 'string' && /^([0-9a-f]{2})*$/.test(record['$bytes'])) return fromHex(record['$bytes'])
+  if (typeof record['$bytes'] === 'string' && /^([0-9a-f]{2})*$/.test(record['$bytes']))
+    return fromHex(record['$bytes'])
   return value
 }
 
@@ -31,7 +32,9 @@ export function fromJson(text: string): unknown {
 
 /** For files and programs outside Quorate: 64-bit integers as decimal strings. See docs/json.md. */
 export function toPublicJson(value: unknown, indent?: number): string {
-  return JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? each.toString() : each), indent)
-    // JSON leaves the second range of control characters as it is, and terminals obey them.
-    .replace(/[\u007f-\u009f]/g, (sign) => `\\u00${sign.charCodeAt(0).toString(16)}`)
+  return (
+    JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? each.toString() : each), indent)
+      // JSON leaves the second range of control characters as it is, and terminals obey them.
+      .replace(/[\u007f-\u009f]/g, (sign) => `\\u00${sign.charCodeAt(0).toString(16)}`)
+  )
 }

@@ -1,6 +1,7 @@
 /**
- * Returns a function that takes text as it arrives, in pieces of any length, and calls `onLine` for each line that is not empty.
- * Never holds more than `charactersMax` of a line: the function returns false for a longer one, and should not be called again.
+ * Returns a function that takes text as it arrives, in pieces of any length, and calls `onLine` for each line that is
+ * not empty. Never holds more than `charactersMax` of a line: the function returns false for a longer one, and should
+ * not be called again.
  */
 export function lineReader(charactersMax: number, onLine: (line: string) => void): (text: string) => boolean {
   let begun: string[] = []

@@ -11,14 +11,16 @@ const isPlain = (value: unknown): value is Plain =>
 
 /** As an own property, whatever the key: one named __proto__ is data here. */
 function assign(holder: Record<string, unknown>, key: string, value: unknown): void {
-  if (key === '__proto__') Object.defineProperty(holder, key, { value, enumerable: true, configurable: true, writable: true })
+  if (key === '__proto__')
+    Object.defineProperty(holder, key, { value, enumerable: true, configurable: true, writable: true })
   else holder[key] = value
 }
 
 /** undefined: no difference. Keys whose value is undefined count as absent. */
 export function diff(before: unknown, after: unknown): Patch | undefined {
   if (Object.is(before, after)) return undefined
-  if (Array.isArray(before) && Array.isArray(after)) return before.length === after.length ? diffItems(before, after) : [after]
+  if (Array.isArray(before) && Array.isArray(after))
+    return before.length === after.length ? diffItems(before, after) : [after]
   return isPlain(before) && isPlain(after) ? diffKeys(before, after) : [after]
 }
 
@@ -47,7 +49,9 @@ function diffKeys(before: Plain, after: Plain): Patch | undefined {
   }
   const keys = Object.keys(before)
   if (keys.length === shared) return patch
-  for (const key of keys) if (before[key] !== undefined && (after[key] === undefined || !Object.hasOwn(after, key))) assign((patch ??= {}), key, null)
+  for (const key of keys)
+    if (before[key] !== undefined && (after[key] === undefined || !Object.hasOwn(after, key)))
+      assign((patch ??= {}), key, null)
   return patch
 }
 
@@ -58,7 +62,8 @@ export function applyPatch(before: unknown, patch: Patch): unknown {
   if (isReplacement(patch)) return patch[0]
   if (Array.isArray(before)) {
     const items: unknown[] = [...(before as unknown[])]
-    for (const [key, inner] of Object.entries(patch)) if (inner !== null) items[Number(key)] = applyPatch(items[Number(key)], inner)
+    for (const [key, inner] of Object.entries(patch))
+      if (inner !== null) items[Number(key)] = applyPatch(items[Number(key)], inner)
     return items
   }
   const copy: Record<string, unknown> = isPlain(before) ? { ...before } : {}
@@ -70,11 +75,19 @@ export function applyPatch(before: unknown, patch: Patch): unknown {
   return copy
 }
 
-/** Splits a patch into patches that, applied in turn, do the same. None changes more than `keysMax` items of one list. */
+/**
+ * Splits a patch into patches that, applied in turn, do the same. None changes more than `keysMax` items of one list.
+ */
 export function piecesOf(patch: Patch, keysMax: number): readonly Patch[] {
   if (isReplacement(patch)) return [patch]
   const entries = Object.entries(patch)
-  if (entries.length > keysMax) return Array.from({ length: Math.ceil(entries.length / keysMax) }, (_, i) => Object.fromEntries(entries.slice(i * keysMax, (i + 1) * keysMax)))
+  if (entries.length > keysMax)
+    return Array.from({ length: Math.ceil(entries.length / keysMax) }, (_, i) =>
+      Object.fromEntries(entries.slice(i * keysMax, (i + 1) * keysMax)),
+    )
   const split = entries.map(([key, inner]) => ({ key, pieces: inner === null ? [] : piecesOf(inner, keysMax) }))
-  return [Object.fromEntries(split.map(({ key, pieces }) => [key, pieces[0] ?? null])), ...split.flatMap(({ key, pieces }) => pieces.slice(1).map((piece) => ({ [key]: piece })))]
+  return [
+    Object.fromEntries(split.map(({ key, pieces }) => [key, pieces[0] ?? null])),
+    ...split.flatMap(({ key, pieces }) => pieces.slice(1).map((piece) => ({ [key]: piece }))),
+  ]
 }

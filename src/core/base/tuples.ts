@@ -1,6 +1,6 @@
 /**
- * Tuples of small whole numbers, all of one width and compared exactly, and the number that each got when it was first met. Open
- * addressing over typed arrays: a few bytes for each, and nothing for the garbage collector to walk.
+ * Tuples of small whole numbers, all of one width and compared exactly, and the number that each got when it was first
+ * met. Open addressing over typed arrays: a few bytes for each, and nothing for the garbage collector to walk.
  */
 
 const FIRST_TUPLES = 64
@@ -26,7 +26,9 @@ export class Tuples {
     return (this.#values.length + this.#slots.length) * 4
   }
 
-  /** The number of the tuple that stands at the start of `tuple`; `count` is higher by one afterwards where it is new. */
+  /**
+   * The number of the tuple that stands at the start of `tuple`; `count` is higher by one afterwards where it is new.
+   */
   add(tuple: Int32Array): number {
     const { width } = this
     const mask = this.#slots.length - 1

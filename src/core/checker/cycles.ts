@@ -1,4 +1,7 @@
-/** Cycles in graphs of dependencies: strongly connected components after Tarjan (1972), and short cycles by breadth-first search. */
+/**
+ * Cycles in graphs of dependencies: strongly connected components after Tarjan (1972), and short cycles by
+ * breadth-first search.
+ */
 
 interface Arrow {
   readonly from: number
@@ -16,7 +19,10 @@ export function anyCycle<Edge extends Arrow>(graph: Graph<Edge>): Edge[] | null 
 }
 
 /** Components of at least two members, with the edges that `follows` accepts. Iterative: graphs are deep. */
-export function components<Edge extends Arrow>(graph: Graph<Edge>, follows: (kind: Edge['kind']) => boolean): number[][] {
+export function components<Edge extends Arrow>(
+  graph: Graph<Edge>,
+  follows: (kind: Edge['kind']) => boolean,
+): number[][] {
   const size = graph.length
   const order = new Int32Array(size).fill(-1)
   const low = new Int32Array(size)
@@ -42,7 +48,7 @@ export function components<Edge extends Arrow>(graph: Graph<Edge>, follows: (kin
     const path: number[] = []
     for (open(root, path); path.length > 0;) {
       const node = path.at(-1) as number
-      const edge = graph[node]?.[(nextEdge[node] as number)]
+      const edge = graph[node]?.[nextEdge[node] as number]
       if (edge === undefined) {
         path.pop()
         const parent = path.at(-1)
@@ -61,7 +67,12 @@ export function components<Edge extends Arrow>(graph: Graph<Edge>, follows: (kin
 
 /** The shortest way from one member to another within a component, at most `edgesMax` long. */
 export function shortestPath<Edge extends Arrow>(
-  graph: Graph<Edge>, from: number, to: number, within: ReadonlySet<number>, follows: (kind: Edge['kind']) => boolean, edgesMax = Infinity,
+  graph: Graph<Edge>,
+  from: number,
+  to: number,
+  within: ReadonlySet<number>,
+  follows: (kind: Edge['kind']) => boolean,
+  edgesMax = Infinity,
 ): Edge[] | null {
   const arrived = new Map<number, Edge | null>([[from, null]])
   let frontier = [from]

@@ -1,6 +1,7 @@
 /**
- * Histories: what clients asked for and what they were told, in the order of real time. An operation is an invocation and its
- * completion; one whose completion is `info` or missing has an unknown outcome and may take effect at any later time, or never.
+ * Histories: what clients asked for and what they were told, in the order of real time. An operation is an invocation
+ * and its completion; one whose completion is `info` or missing has an unknown outcome and may take effect at any later
+ * time, or never.
  */
 import { assert } from '../base'
 import { canonical, shown, type Value } from './values'
@@ -63,12 +64,29 @@ export class HistoryRecorder {
   }
 
   /** Answers the id by which the operation is completed. */
-  invoke(process: ProcessId, f: string, key: Value, value: Value, time: number | null = null, line: number | null = null): number {
+  invoke(
+    process: ProcessId,
+    f: string,
+    key: Value,
+    value: Value,
+    time: number | null = null,
+    line: number | null = null,
+  ): number {
     const index = this.#operations.length
     this.#open.add(index)
     this.#operations.push({
-      index, process, f, key, input: value, output: null, outcome: 'unknown', invoked: this.#events++, completed: Infinity,
-      invokedAt: time, completedAt: null, line,
+      index,
+      process,
+      f,
+      key,
+      input: value,
+      output: null,
+      outcome: 'unknown',
+      invoked: this.#events++,
+      completed: Infinity,
+      invokedAt: time,
+      completedAt: null,
+      line,
     })
     return index
   }
@@ -98,8 +116,8 @@ export interface Mismatch {
 }
 
 /**
- * Pairs invocations with completions. A completion belongs to the last open invocation of its process; a second invocation before
- * it leaves the first open for ever. Answers a Mismatch for a completion that completes nothing.
+ * Pairs invocations with completions. A completion belongs to the last open invocation of its process; a second
+ * invocation before it leaves the first open for ever. Answers a Mismatch for a completion that completes nothing.
  */
 export function pairEvents(events: readonly HistoryEvent[]): History | Mismatch {
   const recorder = new HistoryRecorder()
@@ -113,12 +131,24 @@ export function pairEvents(events: readonly HistoryEvent[]): History | Mismatch 
     const invocation = open.get(event.process)
     // An outcome that is unknown anyway adds nothing.
     if (invocation === undefined && event.type === 'info') continue
-    if (invocation === undefined) return { at, expected: `an invocation of process ${String(event.process)} before its completion` }
+    if (invocation === undefined)
+      return { at, expected: `an invocation of process ${String(event.process)} before its completion` }
     if (event.f !== null && invocation.f !== event.f) {
-      return { at, expected: `the completion of ${invocation.f}, which process ${String(event.process)} invoked last, not of ${event.f}` }
+      return {
+        at,
+        expected: `the completion of ${invocation.f}, which process ${String(event.process)} invoked last, not of ${event.f}`,
+      }
     }
-    if (event.type === 'ok' && event.key !== null && event.key !== invocation.key && canonical(event.key) !== canonical(invocation.key)) {
-      return { at, expected: `the completion of what process ${String(event.process)} invoked last, of key ${shown(invocation.key)}, not ${shown(event.key)}` }
+    if (
+      event.type === 'ok' &&
+      event.key !== null &&
+      event.key !== invocation.key &&
+      canonical(event.key) !== canonical(invocation.key)
+    ) {
+      return {
+        at,
+        expected: `the completion of what process ${String(event.process)} invoked last, of key ${shown(invocation.key)}, not ${shown(event.key)}`,
+      }
     }
     open.delete(event.process)
     recorder.complete(invocation.id, event.type, event.value ?? null, event.time)

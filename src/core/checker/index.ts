@@ -4,7 +4,13 @@ export { MODELS, type ModelName } from './models'
 export { checkLinearizable, linearizabilityCheck, type LinearizabilityReport } from './linearizability/check'
 export { described } from './linearizability/words'
 export { readHistory, type HistoryFormat } from './formats/read-history'
-export { ISOLATIONS, listAppendCheck, parseTransactions, type Isolation, type TransactionReport } from './transactions/list-append'
+export {
+  ISOLATIONS,
+  listAppendCheck,
+  parseTransactions,
+  type Isolation,
+  type TransactionReport,
+} from './transactions/list-append'
 export type { Transaction } from './transactions/transaction'
 export { timeline } from './timeline'
 export { checkConsistency, CONSISTENCY_CHECKS, type ConsistencyName, type ConsistencyReport } from './consistency'

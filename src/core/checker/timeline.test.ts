@@ -32,6 +32,9 @@ test('a process that goes on after an unknown outcome has a lane for each', () =
   const recorder = new HistoryRecorder()
   recorder.invoke(0, 'write', null, 1)
   recorder.complete(recorder.invoke(0, 'read', null, null), 'ok', 1)
-  expect(timeline(recorder.history().operations, null, 80).map((line) => line.slice(0, 9))).toEqual(['process 0', 'process 0'])
+  expect(timeline(recorder.history().operations, null, 80).map((line) => line.slice(0, 9))).toEqual([
+    'process 0',
+    'process 0',
+  ])
   expect(timeline([], null, 80)).toEqual([])
 })

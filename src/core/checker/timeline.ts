@@ -1,4 +1,7 @@
-/** A part of a history as text: one lane for each process, operations as bars from their beginning to their end, in the order of events. */
+/**
+ * A part of a history as text: one lane for each process, operations as bars from their beginning to their end, in the
+ * order of events.
+ */
 import type { Operation, ProcessId } from './history'
 import { phrase } from './linearizability/words'
 
@@ -12,13 +15,23 @@ interface Bar {
   until: number
 }
 
-const cut = (text: string): string => (text.length <= LABEL_CHARACTERS_MAX ? text : `${text.slice(0, LABEL_CHARACTERS_MAX - 1)}…`)
+const cut = (text: string): string =>
+  text.length <= LABEL_CHARACTERS_MAX ? text : `${text.slice(0, LABEL_CHARACTERS_MAX - 1)}…`
 
 /** Columns for events: in order, and so far apart that each label fits between the beginning and the end of its bar. */
 function placed(operations: readonly Operation[], marked: Operation | null): { bars: Bar[]; width: number } {
-  const bars = operations.map((operation): Bar => ({ operation, label: `${operation.index === marked?.index ? '✗ ' : ''}${cut(phrase(operation))}`, from: 0, until: 0 }))
-  const events = bars.flatMap((bar) => [{ at: bar.operation.invoked, bar, begins: true },
-    ...(bar.operation.completed === Infinity ? [] : [{ at: bar.operation.completed, bar, begins: false }])]).sort((a, b) => a.at - b.at)
+  const bars = operations.map((operation): Bar => ({
+    operation,
+    label: `${operation.index === marked?.index ? '✗ ' : ''}${cut(phrase(operation))}`,
+    from: 0,
+    until: 0,
+  }))
+  const events = bars
+    .flatMap((bar) => [
+      { at: bar.operation.invoked, bar, begins: true },
+      ...(bar.operation.completed === Infinity ? [] : [{ at: bar.operation.completed, bar, begins: false }]),
+    ])
+    .sort((a, b) => a.at - b.at)
   let column = -GAP
   for (const { bar, begins } of events) {
     column += GAP
@@ -43,8 +56,8 @@ function drawn({ operation, label, from, until }: Bar): string {
 }
 
 /**
- * Lines of at most `columns` characters. `marked` is drawn with a cross. A process whose operations overlap, since it went on after
- * an unknown outcome, has several lanes.
+ * Lines of at most `columns` characters. `marked` is drawn with a cross. A process whose operations overlap, since it
+ * went on after an unknown outcome, has several lanes.
  */
 export function timeline(operations: readonly Operation[], marked: Operation | null, columns: number): string[] {
   if (operations.length === 0) return []
@@ -67,7 +80,9 @@ export function timeline(operations: readonly Operation[], marked: Operation | n
   const lines: string[] = []
   for (let from = 0; from < width; from += band) {
     if (from > 0) lines.push('')
-    lanes.forEach(({ text }, i) => { lines.push(`${(names[i] as string).padEnd(margin)}${text.slice(from, from + band)}`.trimEnd()) })
+    lanes.forEach(({ text }, i) => {
+      lines.push(`${(names[i] as string).padEnd(margin)}${text.slice(from, from + band)}`.trimEnd())
+    })
   }
   return lines
 }

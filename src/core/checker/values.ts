@@ -6,15 +6,23 @@ export const VALUE_DEPTH_MAX = 200
 
 export const isList = (value: Value): value is readonly Value[] => Array.isArray(value)
 
-/** One text for each value: fields in order, integers of any size by their digits. Equal values, and only they, have equal texts. */
+/**
+ * One text for each value: fields in order, integers of any size by their digits. Equal values, and only they, have
+ * equal texts.
+ */
 export function canonical(value: Value): string {
   if (value === null) return 'null'
   switch (typeof value) {
-    case 'string': return JSON.stringify(value)
-    case 'bigint': return value.toString()
-    case 'number': return Object.is(value, -0) ? '0' : Number.isInteger(value) ? BigInt(value).toString() : String(value)
-    case 'boolean': return String(value)
-    default: break
+    case 'string':
+      return JSON.stringify(value)
+    case 'bigint':
+      return value.toString()
+    case 'number':
+      return Object.is(value, -0) ? '0' : Number.isInteger(value) ? BigInt(value).toString() : String(value)
+    case 'boolean':
+      return String(value)
+    default:
+      break
   }
   if (isList(value)) return `[${value.map(canonical).join(',')}]`
   const fields = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))

@@ -11,6 +11,21 @@ it('a stamp follows wall time, and rises when that goes back or a peer is ahead'
 
 it('a vector has one form, and holds no name that a terminal would obey', () => {
   const again = (vector: Map<string, number>) => readWhole(writeVector(new ByteWriter(), vector).bytes, readVector)
-  expect(vectorText(join(again(new Map([['n2', 7], ['n1+a', 1]])) ?? new Map(), new Map([['n2', 3], ['n1', 4]])))).toBe('n1:4,n1+a:1,n2:7')
+  expect(
+    vectorText(
+      join(
+        again(
+          new Map([
+            ['n2', 7],
+            ['n1+a', 1],
+          ]),
+        ) ?? new Map(),
+        new Map([
+          ['n2', 3],
+          ['n1', 4],
+        ]),
+      ),
+    ),
+  ).toBe('n1:4,n1+a:1,n2:7')
   expect([again(new Map([['\u001b[2J', 1]])), again(new Map([['n1', 0]]))]).toEqual([null, null])
 })

@@ -1,4 +1,7 @@
-/** The hybrid clock (Kulkarni and others 2014) as one number: wall time in microseconds, and always more than any stamp that was seen. */
+/**
+ * The hybrid clock (Kulkarni and others 2014) as one number: wall time in microseconds, and always more than any stamp
+ * that was seen.
+ */
 export const STAMPS_PER_MS = 1000
 /** A clock that is further ahead of its peers is an alarm: its writes win conflicts that they should lose. */
 export const CLOCK_AHEAD_MS_MAX = 500
@@ -11,7 +14,10 @@ export class HybridClock {
   /** The highest stamp that was seen or given. */
   last = 0
 
-  /** Tells whether any clock can have given the stamp after `writes` writes in all. Counting on from such a stamp gives another one. */
+  /**
+   * Tells whether any clock can have given the stamp after `writes` writes in all. Counting on from such a stamp gives
+   * another one.
+   */
   static isPossible(stamp: number, writes: number): boolean {
     return stamp <= WALL_MS_MAX * STAMPS_PER_MS + writes
   }
@@ -20,7 +26,10 @@ export class HybridClock {
     if (stamp > this.last) this.last = stamp
   }
 
-  /** Advances the clock to a stamp that a client may have forged; returns false if it is too far ahead. The limit is based on wall time, so many small steps cannot exceed it. */
+  /**
+   * Advances the clock to a stamp that a client may have forged; returns false if it is too far ahead. The limit is
+   * based on wall time, so many small steps cannot exceed it.
+   */
   seeClaimed(stamp: number, wallMs: number): boolean {
     if (stamp <= Math.min(wallMs + SESSION_AHEAD_MS_MAX, WALL_MS_MAX) * STAMPS_PER_MS) this.see(stamp)
     return stamp <= this.last

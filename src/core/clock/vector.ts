@@ -3,7 +3,9 @@ import type { ByteReader, ByteWriter } from '../base'
 
 /** The name of one write, for ever. Each writer numbers its writes from 1. */
 export interface Dot {
-  /** A member (`n1`), or one life of it (`n1+k3f9`): a member that cannot be sure of its last number begins a new life. */
+  /**
+   * A member (`n1`), or one life of it (`n1+k3f9`): a member that cannot be sure of its last number begins a new life.
+   */
   readonly writer: string
   readonly number: number
 }
@@ -18,7 +20,8 @@ export const WRITERS_MAX = 1024
 const WRITER = /^[\w.-]{1,64}(\+\w{1,16})?$/
 
 export const writerOf = (member: string, life: string): string => `${member}+${life}`
-export const memberOf = (writer: string): string => (writer.includes('+') ? writer.slice(0, writer.indexOf('+')) : writer)
+export const memberOf = (writer: string): string =>
+  writer.includes('+') ? writer.slice(0, writer.indexOf('+')) : writer
 
 export const numberOf = (vector: Vector, writer: string): number => vector.get(writer) ?? 0
 export const covers = (vector: Vector, { writer, number }: Dot): boolean => numberOf(vector, writer) >= number
@@ -50,11 +53,13 @@ export function join(vector: Vector, other: Vector): Vector {
   return joined
 }
 
-export const withDot = (vector: Vector, dot: Dot): Vector => (covers(vector, dot) ? vector : copyOf(vector).set(dot.writer, dot.number))
+export const withDot = (vector: Vector, dot: Dot): Vector =>
+  covers(vector, dot) ? vector : copyOf(vector).set(dot.writer, dot.number)
 export const vectorOf = (dots: readonly Dot[]): Vector => dots.reduce(withDot, EMPTY_VECTOR)
 
 /** Orders by writer, then by number. */
-export const compareDots = (one: Dot, other: Dot): number => (one.writer === other.writer ? one.number - other.number : one.writer < other.writer ? -1 : 1)
+export const compareDots = (one: Dot, other: Dot): number =>
+  one.writer === other.writer ? one.number - other.number : one.writer < other.writer ? -1 : 1
 
 /** Sorts by insertion: a vector has few writers, and one that was read has them in order. */
 function sorted(vector: Vector): (readonly [string, number])[] {
@@ -69,7 +74,10 @@ function sorted(vector: Vector): (readonly [string, number])[] {
 
 export const dotText = ({ writer, number }: Dot): string => `${writer}:${number}`
 /** Equal vectors give equal text: `n1:412,n3:97`. */
-export const vectorText = (vector: Vector): string => sorted(vector).map(([writer, number]) => dotText({ writer, number })).join(',')
+export const vectorText = (vector: Vector): string =>
+  sorted(vector)
+    .map(([writer, number]) => dotText({ writer, number }))
+    .join(',')
 
 export const writeDot = (out: ByteWriter, { writer, number }: Dot): ByteWriter => out.text(writer).varint(number)
 

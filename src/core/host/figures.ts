@@ -45,7 +45,11 @@ const numberOf = (text: string | undefined): number | null => {
 /** Returns the numbers in the first line that matches; null if no line does, or if a number is too large to be true. */
 function numbersIn(lines: readonly string[], name: keyof typeof PATTERNS): readonly number[] | null {
   for (const line of lines) {
-    const found = PATTERNS[name].exec(line)?.slice(1).flatMap((text) => text.trim().split(/ +/)).map(numberOf)
+    const found = PATTERNS[name]
+      .exec(line)
+      ?.slice(1)
+      .flatMap((text) => text.trim().split(/ +/))
+      .map(numberOf)
     if (found !== undefined) return found.every((each) => each !== null) ? found : null
   }
   return null
@@ -61,30 +65,46 @@ interface Counters {
 
 /** What only grows. NaN if it is not told. */
 function countersOf({ lines }: Frame): Counters {
-  // user, nice, system, idle, waiting for disks, two kinds of interrupts, stolen. What guests take is part of the first two.
+  // user, nice, system, idle, waiting for disks, two kinds of interrupts, stolen. What guests take is part of the first
+  // two.
   const ticks = numbersIn(lines, 'cpu')?.slice(0, 8)
   const idle = ticks === undefined ? Number.NaN : (ticks[3] ?? 0) + (ticks[4] ?? 0)
   const interfaces = lines.flatMap((line) => {
     const [, name = '', received, sent] = INTERFACE.exec(line) ?? []
-    return name === '' || INNER.test(name) ? [] : [[numberOf(received) ?? Number.NaN, numberOf(sent) ?? Number.NaN] as const]
+    return name === '' || INNER.test(name)
+      ? []
+      : [[numberOf(received) ?? Number.NaN, numberOf(sent) ?? Number.NaN] as const]
   })
-  const sum = (at: 0 | 1): number => (interfaces.length === 0 ? Number.NaN : interfaces.reduce((total, each) => total + each[at], 0))
-  return { seconds: numbersIn(lines, 'uptime')?.[0] ?? Number.NaN, busy: (ticks ?? []).reduce((total, each) => total + each, 0) - idle, idle, received: sum(0), sent: sum(1) }
+  const sum = (at: 0 | 1): number =>
+    interfaces.length === 0 ? Number.NaN : interfaces.reduce((total, each) => total + each[at], 0)
+  return {
+    seconds: numbersIn(lines, 'uptime')?.[0] ?? Number.NaN,
+    busy: (ticks ?? []).reduce((total, each) => total + each, 0) - idle,
+    idle,
+    received: sum(0),
+    sent: sum(1),
+  }
 }
 
 const spaceOf = (used: number | undefined, free: number | undefined): Measured<Space> =>
-  used === undefined || free === undefined || used < 0 || used + free <= 0 ? unknown('not-reported') : { usedBytes: used * 1024, totalBytes: (used + free) * 1024 }
+  used === undefined || free === undefined || used < 0 || used + free <= 0
+    ? unknown('not-reported')
+    : { usedBytes: used * 1024, totalBytes: (used + free) * 1024 }
 
 /** `date` prints seconds and nanoseconds as one number; without nanoseconds only the second is known. */
 function clockOf({ clock, heardAtMs }: Frame, askedAtMs: number): HostFigures['clock'] {
   const [, seconds, nanoseconds] = /^(\d{10})(\d{9})?(?:%?N)?$/.exec(clock) ?? []
   if (seconds === undefined || heardAtMs < askedAtMs) return unknown('not-reported')
   const hostMs = Number(seconds) * 1000 + (nanoseconds === undefined ? 500 : Number(nanoseconds) / 1e6)
-  return { aheadMs: hostMs - (askedAtMs + heardAtMs) / 2, uncertaintyMs: (heardAtMs - askedAtMs) / 2 + (nanoseconds === undefined ? 500 : 0) }
+  return {
+    aheadMs: hostMs - (askedAtMs + heardAtMs) / 2,
+    uncertaintyMs: (heardAtMs - askedAtMs) / 2 + (nanoseconds === undefined ? 500 : 0),
+  }
 }
 
 /** How full it is. */
-export const shareOf = (space: Measured<Space>): Measured<number> => (isUnknown(space) ? space : space.usedBytes / space.totalBytes)
+export const shareOf = (space: Measured<Space>): Measured<number> =>
+  isUnknown(space) ? space : space.usedBytes / space.totalBytes
 
 /** @param before the previous frame, for rates; null for the first frame */
 export function figuresOf(frame: Frame, before: Frame | null, askedAtMs: number): HostFigures {
@@ -92,8 +112,10 @@ export function figuresOf(frame: Frame, before: Frame | null, askedAtMs: number)
   const first = (name: keyof typeof PATTERNS): number | undefined => numbersIn(lines, name)?.[0]
   const [now, then] = [countersOf(frame), before === null ? null : countersOf(before)]
   /** Counters that went back were reset, as by a restart of the host. */
-  const growth = (name: keyof Counters): number => (then !== null && now[name] >= then[name] ? now[name] - then[name] : Number.NaN)
-  const ratio = (part: number, whole: number): Measured<number> => (part >= 0 && whole > 0 ? part / whole : unknown(before === null ? 'not-measured' : 'not-reported'))
+  const growth = (name: keyof Counters): number =>
+    then !== null && now[name] >= then[name] ? now[name] - then[name] : Number.NaN
+  const ratio = (part: number, whole: number): Measured<number> =>
+    part >= 0 && whole > 0 ? part / whole : unknown(before === null ? 'not-measured' : 'not-reported')
   const [total, free] = [first('memoryTotal'), first('memoryFree')]
   const [used, available] = numbersIn(lines, 'disk') ?? []
   return {

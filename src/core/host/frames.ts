@@ -14,7 +14,10 @@ export interface Frame {
 /** A host with 1,000 network interfaces prints 130 KB. */
 const CHARACTERS_MAX = 256 * 1024
 
-/** Returns a function that takes text as it arrives. The function returns false if there is too much between two frames: nothing more should be read then. */
+/**
+ * Returns a function that takes text as it arrives. The function returns false if there is too much between two frames:
+ * nothing more should be read then.
+ */
 export function frameReader(mark: string, onFrame: (frame: Frame) => void): (text: string, atMs: number) => boolean {
   let [characters, nowMs] = [0, 0]
   let begun: (Frame & { readonly lines: string[] }) | null = null

@@ -1,6 +1,7 @@
 /**
- * Returns a script of the POSIX shell that prints a frame for each line of its input, and ends with its input. The frame begins with the mark, that line and
- * the time, and ends with the mark alone. `df` comes last: the disk is what may hang.
+ * Returns a script of the POSIX shell that prints a frame for each line of its input, and ends with its input. The
+ * frame begins with the mark, that line and the time, and ends with the mark alone. `df` comes last: the disk is what
+ * may hang.
  */
 export const hostScript = (mark: string): string => `
 export LC_ALL=C

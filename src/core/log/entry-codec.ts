@@ -1,4 +1,6 @@
-/** Binary form of a run of consecutive entries: count, first index, then per entry term, kind and data under its length. */
+/**
+ * Binary form of a run of consecutive entries: count, first index, then per entry term, kind and data under its length.
+ */
 import type { ByteReader, ByteWriter } from '../base'
 import type { Entry, EntryKind } from './entry'
 
@@ -6,7 +8,7 @@ import type { Entry, EntryKind } from './entry'
 export const ENTRIES_RECORD = 2
 /** The order is the format: only ever append. */
 const KINDS: readonly EntryKind[] = ['command', 'no-op', 'configuration', 'stripped']
-const CODES = { 'command': 0, 'no-op': 1, 'configuration': 2, 'stripped': 3 } as const satisfies Record<EntryKind, number>
+const CODES = { command: 0, 'no-op': 1, configuration: 2, stripped: 3 } as const satisfies Record<EntryKind, number>
 /** Term, kind and length of an entry, at least. */
 const ENTRY_BYTES_MIN = 3
 

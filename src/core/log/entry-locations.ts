@@ -4,7 +4,10 @@ import type { RecordLocation, RecordReader } from '../machine'
 import { entryBytes, type Entry, type LogReader } from './entry'
 import { ENTRIES_RECORD, readEntries } from './entry-codec'
 
-/** What a record means for finding entries again: a run that begins at `index`, a new begin of the log behind it, or nothing. */
+/**
+ * What a record means for finding entries again: a run that begins at `index`, a new begin of the log behind it, or
+ * nothing.
+ */
 export type RecordMark = { readonly kind: 'entries' | 'base'; readonly index: number } | null
 
 /** The dropped head is given back when it is at least this long and half of the array. */
@@ -56,7 +59,8 @@ export class EntryLocations implements LogReader {
 
   /** Entries before `index` are not asked for any more. */
   forgetBefore(index: number): void {
-    while (this.#head + 1 < this.#firstIndexes.length && (this.#firstIndexes[this.#head + 1] as number) <= index) this.#head++
+    while (this.#head + 1 < this.#firstIndexes.length && (this.#firstIndexes[this.#head + 1] as number) <= index)
+      this.#head++
     if (this.#head >= HEAD_MAX && this.#head * 2 > this.#firstIndexes.length) {
       this.#firstIndexes = this.#firstIndexes.slice(this.#head)
       this.#locations = this.#locations.slice(this.#head)

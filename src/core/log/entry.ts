@@ -1,4 +1,7 @@
-/** An entry of a replicated log. Its `term` is the reign in which it was appended: a term of Raft, or the epoch of a configuration. */
+/**
+ * An entry of a replicated log. Its `term` is the reign in which it was appended: a term of Raft, or the epoch of a
+ * configuration.
+ */
 
 /** `stripped` is a command as a witness keeps it: its place and term, without its data. */
 export type EntryKind = 'command' | 'no-op' | 'configuration' | 'stripped'

@@ -19,8 +19,8 @@ export class LogAges {
   }
 
   /**
-   * For how long entries after `match` have existed, in seconds, to the precision of a tick; null where the first of them
-   * is older than the samples kept.
+   * For how long entries after `match` have existed, in seconds, to the precision of a tick; null where the first of
+   * them is older than the samples kept.
    */
   secondsBehind(match: number, lastIndex: number, tick: number, tickMs: number): number | null {
     if (match >= lastIndex) return 0

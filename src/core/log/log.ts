@@ -34,7 +34,10 @@ export class EntryLog {
   applied: number
   /** Durable up to here, as the entries now stand in this log. */
   persisted: number
-  /** Rises whenever entries are replaced or the log is reset; `replacedFrom` is the first index of the latest such change. */
+  /**
+   * Rises whenever entries are replaced or the log is reset; `replacedFrom` is the first index of the latest such
+   * change.
+   */
   version = 0
   replacedFrom = 0
   readonly #reader: LogReader
@@ -57,7 +60,10 @@ export class EntryLog {
     this.firstIndex = recovered.firstIndex
     this.lastIndex = recovered.lastIndex
     this.persisted = recovered.lastIndex
-    assert(recovered.committed <= recovered.lastIndex && recovered.appliedIndex <= recovered.lastIndex, 'what was committed is in the log')
+    assert(
+      recovered.committed <= recovered.lastIndex && recovered.appliedIndex <= recovered.lastIndex,
+      'what was committed is in the log',
+    )
     this.applied = recovered.appliedIndex
     this.committed = Math.max(recovered.committed, recovered.appliedIndex)
     this.#nextToApply = recovered.appliedIndex + 1
@@ -163,7 +169,10 @@ export class EntryLog {
     return true
   }
 
-  /** A write that ended at `index` with an entry of `logTerm` is durable. Says nothing where that entry was replaced since. */
+  /**
+   * A write that ended at `index` with an entry of `logTerm` is durable. Says nothing where that entry was replaced
+   * since.
+   */
   persistedTo(index: number, logTerm: number): boolean {
     if (index <= this.persisted || this.term(index) !== logTerm) return false
     this.persisted = index
@@ -220,7 +229,10 @@ export class EntryLog {
     return this.#nextToPersist <= this.lastIndex
   }
 
-  /** Entries from `from` up to but not including `to`, cut after `bytesMax`, at least one; fewer at the edge of the window. */
+  /**
+   * Entries from `from` up to but not including `to`, cut after `bytesMax`, at least one; fewer at the edge of the
+   * window.
+   */
   slice(from: number, to: number, bytesMax: number): readonly Entry[] {
     assert(from >= this.firstIndex && from < to && to <= this.lastIndex + 1, 'a slice lies within the log')
     if (from < this.#windowFirst) return this.#reader.read(from, Math.min(to, this.#windowFirst), bytesMax)
@@ -234,14 +246,17 @@ export class EntryLog {
 
   /** Undefined where it is not in the log, or has left memory. */
   inMemory(index: number): Entry | undefined {
-    return index < this.#windowFirst || index > this.lastIndex ? undefined : this.#window[this.#head + index - this.#windowFirst]
+    return index < this.#windowFirst || index > this.lastIndex
+      ? undefined
+      : this.#window[this.#head + index - this.#windowFirst]
   }
 
   /** Bytes of the entries after `index`, or null where some of them have left memory. */
   bytesAfter(index: number): number | null {
     if (index + 1 < this.#windowFirst) return null
     let bytes = 0
-    for (let at = this.#head + index + 1 - this.#windowFirst; at < this.#window.length; at++) bytes += entryBytes(this.#window[at] as Entry)
+    for (let at = this.#head + index + 1 - this.#windowFirst; at < this.#window.length; at++)
+      bytes += entryBytes(this.#window[at] as Entry)
     return bytes
   }
 }

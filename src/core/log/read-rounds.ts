@@ -1,7 +1,7 @@
 /**
- * ReadIndex (Ongaro's thesis, section 6.4): reads that arrive in one turn share a round; a round is safe once a quorum has answered
- * a heartbeat that carried it or a later one, and may then be served from any state that has applied the commit index
- * noted when the round began.
+ * ReadIndex (Ongaro's thesis, section 6.4): reads that arrive in one turn share a round; a round is safe once a quorum
+ * has answered a heartbeat that carried it or a later one, and may then be served from any state that has applied the
+ * commit index noted when the round began.
  */
 import type { Quorum } from '../quorum'
 
@@ -69,7 +69,14 @@ export class ReadRounds {
   /** A round without reads, which a quorum's answer makes the begin of a lease. */
   beginEmpty(commitIndex: number, tick: number): void {
     this.newest++
-    this.#rounds.push({ number: this.newest, index: commitIndex, startedAtTick: tick, tokens: [], askers: [], asked: 0 })
+    this.#rounds.push({
+      number: this.newest,
+      index: commitIndex,
+      startedAtTick: tick,
+      tokens: [],
+      askers: [],
+      asked: 0,
+    })
   }
 
   /** Takes the reads of this turn, which need no round. */

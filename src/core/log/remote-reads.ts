@@ -1,4 +1,7 @@
-/** Follower reads (Ongaro's thesis, section 6.4): reads of a turn ask the leader for one index, and are answered here once that is applied. */
+/**
+ * Follower reads (Ongaro's thesis, section 6.4): reads of a turn ask the leader for one index, and are answered here
+ * once that is applied.
+ */
 import type { Random } from '../base'
 
 interface Batch {

@@ -8,12 +8,15 @@ export type Level = (typeof LEVELS)[number]
 export type PositionVector = ReadonlyMap<string, number>
 
 /**
- * The name under which a vector may carry the clock of a store. A session sends it at every level but `eventual`: else its own write could lose to a
- * value that it has read before.
+ * The name under which a vector may carry the clock of a store. A session sends it at every level but `eventual`: else
+ * its own write could lose to a value that it has read before.
  */
 export const POSITION_STAMP = '@stamp'
 
-/** How far a member has come: an index of the log, or a vector where there is no order. Positions of two lineages cannot be compared. */
+/**
+ * How far a member has come: an index of the log, or a vector where there is no order. Positions of two lineages cannot
+ * be compared.
+ */
 export type Position =
   | { readonly lineage: string; readonly index: number }
   | { readonly lineage: string; readonly vector: PositionVector }
@@ -33,15 +36,23 @@ export interface Standing {
 }
 
 /**
- * Why a member did nothing about a demand. `not-yet`: it has not reached the position, or too few others answer it. `other-lineage`: the position
- * is of another history. `no-data`: it is a witness. `level-refused`: this cluster never gives that level.
+ * Why a member did nothing about a demand. `not-yet`: it has not reached the position, or too few others answer it.
+ * `other-lineage`: the position is of another history. `no-data`: it is a witness. `level-refused`: this cluster never
+ * gives that level.
  */
 export type DemandRefusal = 'not-yet' | 'other-lineage' | 'no-data' | 'level-refused'
 
-/** Names the history of a group. A forced recovery may lose writes and use their indexes again, so it begins a new lineage. */
-export const lineageOf = (groupId: string, recoveries = 0): string => (recoveries === 0 ? groupId : `${groupId}+${recoveries}`)
+/**
+ * Names the history of a group. A forced recovery may lose writes and use their indexes again, so it begins a new
+ * lineage.
+ */
+export const lineageOf = (groupId: string, recoveries = 0): string =>
+  recoveries === 0 ? groupId : `${groupId}+${recoveries}`
 
-/** Returns the lowest position that covers both. Keeps `kept` if they cannot be compared, so that members go on refusing it. */
+/**
+ * Returns the lowest position that covers both. Keeps `kept` if they cannot be compared, so that members go on refusing
+ * it.
+ */
 export function joinPositions(kept: Position | null, next: Position | null): Position | null {
   if (kept === null || next === null) return kept ?? next
   if (kept.lineage !== next.lineage) return kept
@@ -71,7 +82,11 @@ export class SessionPositions {
 
   read(position: Position | null): void {
     const stamp = position && 'vector' in position ? position.vector.get(POSITION_STAMP) : undefined
-    if (position && stamp !== undefined) this.written = joinPositions(this.written, { lineage: position.lineage, vector: new Map([[POSITION_STAMP, stamp]]) })
+    if (position && stamp !== undefined)
+      this.written = joinPositions(this.written, {
+        lineage: position.lineage,
+        vector: new Map([[POSITION_STAMP, stamp]]),
+      })
     this.seen = joinPositions(this.seen, position)
   }
 }

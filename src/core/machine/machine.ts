@@ -1,10 +1,11 @@
 /**
- * The one contract of all protocol machines, after the asynchronous-storage variant of etcd-io/raft. A machine is synchronous and
- * deterministic: the inputs of a turn are stepped in, then `drain` gives what must be done. It speaks in bytes (frames to other
- * members, records to its own disk), so that a driver carries out any protocol without knowing it.
+ * The one contract of all protocol machines, after the asynchronous-storage variant of etcd-io/raft. A machine is
+ * synchronous and deterministic: the inputs of a turn are stepped in, then `drain` gives what must be done. It speaks
+ * in bytes (frames to other members, records to its own disk), so that a driver carries out any protocol without
+ * knowing it.
  *
- * Tokens are positive safe integers that the driver gives to proposals, reads and controls, and gets back with their outcome. A token
- * comes back exactly once.
+ * Tokens are positive safe integers that the driver gives to proposals, reads and controls, and gets back with their
+ * outcome. A token comes back exactly once.
  */
 import type { Random, Result } from '../base'
 import type { Alarm, GroupObservation, MemberClaim } from '../observation'
@@ -64,7 +65,10 @@ export interface MachineConfig {
 /** A protocol with its options, ready to be opened on what a node's storage holds. */
 export interface Protocol<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly name: ProtocolName
-  /** True: snapshots are taken only where the machine asks for them by `checkpoint`. Else the driver takes them by its limits too. */
+  /**
+   * True: snapshots are taken only where the machine asks for them by `checkpoint`. Else the driver takes them by its
+   * limits too.
+   */
   readonly takesCheckpoints?: boolean
   recover(config: MachineConfig): MachineRecovery<Machine>
 }
@@ -107,8 +111,8 @@ export interface Committed {
 }
 
 /**
- * Commands that may be executed before they are decided (Castro and Liskov 1999, section 5.1.2): all before `index` is decided and
- * executed. A permission: an owner whose state machine cannot take commands back waits for their decision.
+ * Commands that may be executed before they are decided (Castro and Liskov 1999, section 5.1.2): all before `index` is
+ * decided and executed. A permission: an owner whose state machine cannot take commands back waits for their decision.
  */
 export interface Tentative {
   readonly index: number
@@ -137,7 +141,10 @@ export interface SafeReads {
   readonly tokens: readonly number[]
 }
 
-export type ReadAnswer = { readonly kind: 'waiting' } | { readonly kind: 'busy' } | { readonly kind: 'not-leader'; readonly leaderId: string | null }
+export type ReadAnswer =
+  | { readonly kind: 'waiting' }
+  | { readonly kind: 'busy' }
+  | { readonly kind: 'not-leader'; readonly leaderId: string | null }
 
 export type LeadershipTerm = number
 
@@ -150,17 +157,26 @@ export type MachineEvent =
   /** This node is no member any more, and will not be again under this id unless it is added. */
   | { readonly kind: 'removed'; readonly index: number }
   /**
-   * This node has lost data, by the word of its leader: it had acknowledged everything up to `index`, and its log ends before that. Its owner
-   * tells an operator. It goes on, since no word of another member may end it.
+   * This node has lost data, by the word of its leader: it had acknowledged everything up to `index`, and its log ends
+   * before that. Its owner tells an operator. It goes on, since no word of another member may end it.
    */
   | { readonly kind: 'forgot'; readonly index: number; readonly lastIndex: number }
   /**
-   * Another member broke the protocol: what it did, in words. `proof`: whoever has the keys of the group can check it; absent where it is this node's word
-   * alone. `refusal`: why a frame of it was dropped.
+   * Another member broke the protocol: what it did, in words. `proof`: whoever has the keys of the group can check it;
+   * absent where it is this node's word alone. `refusal`: why a frame of it was dropped.
    */
-  | { readonly kind: 'misbehaviour'; readonly nodeId: string; readonly what: string; readonly refusal?: FrameRefusal; readonly proof?: Uint8Array }
+  | {
+      readonly kind: 'misbehaviour'
+      readonly nodeId: string
+      readonly what: string
+      readonly refusal?: FrameRefusal
+      readonly proof?: Uint8Array
+    }
 
-/** Asks the configuration group to hold `next` if it holds `expected`; null if it holds nothing yet. The request may be lost, doubled or very late. */
+/**
+ * Asks the configuration group to hold `next` if it holds `expected`; null if it holds nothing yet. The request may be
+ * lost, doubled or very late.
+ */
 export interface Reconfiguration {
   readonly expected: Uint8Array | null
   readonly next: Uint8Array
@@ -171,12 +187,18 @@ export interface Effects {
   readonly persist: Persist | null
   readonly send: readonly Frame[]
   readonly reconfigure?: Reconfiguration | null
-  /** True: what was executed tentatively is taken back. Where it is not, the next of `apply` are the same commands, now decided. */
+  /**
+   * True: what was executed tentatively is taken back. Where it is not, the next of `apply` are the same commands, now
+   * decided.
+   */
   readonly undoTentative?: boolean
   /** Comes before `apply`: entries in this turn follow it. */
   readonly install: ReceivedSnapshot | null
   readonly apply: readonly Committed[]
-  /** True: take a snapshot of the state as it is after the last of `apply` (a checkpoint that the protocol wants at exactly this index). */
+  /**
+   * True: take a snapshot of the state as it is after the last of `apply` (a checkpoint that the protocol wants at
+   * exactly this index).
+   */
   readonly checkpoint: boolean
   readonly refused: readonly RefusedProposal[]
   /** Outcomes of the requests to a store. */
@@ -221,19 +243,28 @@ export interface ProtocolMachine {
   tick(): void
   /** The kind of the message, for counts; null where the bytes are none. `bytes` may be kept as views. */
   receive(from: string, bytes: Uint8Array): string | null
-  /** Every token comes back in `apply` or in `refused`. When the node ends, the driver answers for those that the machine still holds. */
+  /**
+   * Every token comes back in `apply` or in `refused`. When the node ends, the driver answers for those that the
+   * machine still holds.
+   */
   propose(commands: readonly Uint8Array[], tokens: readonly number[]): void
   /**
-   * A linearizable read: `token` comes back in `safeReads` or `droppedReads`, unless the answer is a refusal. `here`: a member that would send
-   * the client to the leader asks the leader for its index instead.
+   * A linearizable read: `token` comes back in `safeReads` or `droppedReads`, unless the answer is a refusal. `here`: a
+   * member that would send the client to the leader asks the leader for its index instead.
    */
   read(token: number, here?: boolean): ReadAnswer
-  /** Stores have this in place of `propose` and `read`. Returns false if the store is busy; else the token comes back in `answers`. */
+  /**
+   * Stores have this in place of `propose` and `read`. Returns false if the store is busy; else the token comes back in
+   * `answers`.
+   */
   request?(request: StoreRequest): boolean
   control(token: number, control: Control): void
   /** The configuration group holds this, or once held it. */
   told?(configuration: Uint8Array): void
-  /** A hint that the process of this member has ended, so that nobody need wait for its timeout. The hint may be wrong, late or repeated. */
+  /**
+   * A hint that the process of this member has ended, so that nobody need wait for its timeout. The hint may be wrong,
+   * late or repeated.
+   */
   gone?(memberId: string): void
   /** True: the ticks of all members may slow down while nothing happens. Never where ticks measure a lease. */
   readonly mayRest?: boolean
@@ -245,15 +276,18 @@ export interface ProtocolMachine {
   applied(index: number): void
   /** The protocol's part of a snapshot taken at `index`, which is applied. `state` is there for a digest only. */
   snapshotMeta(index: number, state: Uint8Array): Uint8Array
-  /** True: what it hands out to apply leaves no state here (a witness). A snapshot that is taken has none either, and no read is answered. */
+  /**
+   * True: what it hands out to apply leaves no state here (a witness). A snapshot that is taken has none either, and no
+   * read is answered.
+   */
   readonly isStateless?: boolean
   /** A snapshot taken here is durable: entries before it may be forgotten, but for `trailingEntriesMax`. */
   snapshotDurable(head: SnapshotHead): void
   /** A snapshot that came by `install` is durable and the state restored from it. */
   installed(head: SnapshotHead): void
   /**
-   * A snapshot that came by `install` does not restore to the state that its head says: the old state stands, and the machine may ask
-   * for another. A machine that bears this hands out nothing to apply between `install` and the answer.
+   * A snapshot that came by `install` does not restore to the state that its head says: the old state stands, and the
+   * machine may ask for another. A machine that bears this hands out nothing to apply between `install` and the answer.
    */
   installRefused?(head: SnapshotHead): void
   /** Records that must lie behind the next snapshot in storage, since older ones go with it: terms, votes, promises. */

@@ -9,7 +9,9 @@ export interface LogRecord {
   readonly payload: Uint8Array
 }
 
-/** Where a record lies, so that it can be read again. Opaque to the caller; a safe integer that rises with every record. */
+/**
+ * Where a record lies, so that it can be read again. Opaque to the caller; a safe integer that rises with every record.
+ */
 export type RecordLocation = number
 
 /** What was found at start, in the order it was written. */

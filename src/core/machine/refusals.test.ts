@@ -14,7 +14,8 @@ it('gives next to nothing to who repeats the jump', () => {
   let highest = 7
   for (let frame = 0; frame < 100_000; frame++) {
     const tick = Math.floor(frame / 1_000)
-    for (const jump of [EPOCHS_RISE.atOnce, EPOCHS_RISE.eachTick, 1]) if (reach.has(highest + jump, tick, false)) highest += jump
+    for (const jump of [EPOCHS_RISE.atOnce, EPOCHS_RISE.eachTick, 1])
+      if (reach.has(highest + jump, tick, false)) highest += jump
   }
   expect(highest).toBeLessThanOrEqual(7 + EPOCHS_RISE.atOnce + 100 * EPOCHS_RISE.eachTick)
   expect(EPOCHS_RISE.eachTick * TICKS_OF_A_YEAR * 100).toBeLessThan(Number.MAX_SAFE_INTEGER)

@@ -14,11 +14,17 @@ export interface SnapshotHead {
 /** The newest durable snapshot of this node, for those who lack what the log no longer holds. Synchronous. */
 export interface SnapshotSource {
   latest(): SnapshotHead | null
-  /** A part of the state of the newest snapshot; `chunk` is 0 to `head.chunks - 1`. Null where a newer one has replaced it. */
+  /**
+   * A part of the state of the newest snapshot; `chunk` is 0 to `head.chunks - 1`. Null where a newer one has replaced
+   * it.
+   */
   read(head: SnapshotHead, chunk: number): Uint8Array | null
 }
 
-/** A whole snapshot that came from another member. The driver makes it durable, restores the state from it and says `installed`. */
+/**
+ * A whole snapshot that came from another member. The driver makes it durable, restores the state from it and says
+ * `installed`.
+ */
 export interface ReceivedSnapshot {
   readonly head: SnapshotHead
   readonly chunks: readonly Uint8Array[]

@@ -1,11 +1,20 @@
 /**
- * Makes a store a machine of the one driver. The host numbers the store's records, which gives snapshots their index, and holds back all that
- * the store says until the records before it are durable.
+ * Makes a store a machine of the one driver. The host numbers the store's records, which gives snapshots their index,
+ * and holds back all that the store says until the records before it are durable.
  */
 import { ByteReader, ByteWriter, fail, ok, present } from '../base'
 import type { Alarm, GroupObservation, MemberClaim } from '../observation'
 import type { Control, ControlOutcome } from './control'
-import type { Effects, Frame, MachineEvent, MachineRecovery, MachineStatus, Protocol, ProtocolMachine, ProtocolName } from './machine'
+import type {
+  Effects,
+  Frame,
+  MachineEvent,
+  MachineRecovery,
+  MachineStatus,
+  Protocol,
+  ProtocolMachine,
+  ProtocolName,
+} from './machine'
 import type { LogRecord } from './records'
 import type { SnapshotHead } from './snapshot'
 import type { StoreConfig, StoreMachine, StoreOutput } from './store'
@@ -17,7 +26,11 @@ const HELD_BYTES_MAX = 32 * 1024 * 1024
 const OVERHEAD_BYTES = 128
 const ALARM_LASTS_MS = 60_000
 const NONE: readonly never[] = []
-const NO_CONTROL: ControlOutcome = { kind: 'refused', code: 'not-supported', message: 'This cluster has no leader, and its members are fixed.' }
+const NO_CONTROL: ControlOutcome = {
+  kind: 'refused',
+  code: 'not-supported',
+  message: 'This cluster has no leader, and its members are fixed.',
+}
 
 type OpenStore<Store> = (config: StoreConfig, out: StoreOutput) => Store
 
@@ -49,11 +62,24 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
   constructor(config: StoreConfig, open: OpenStore<Store>) {
     this.#config = config
     this.store = open(config, {
-      write: ({ type, payload }) => { this.#hold(payload.length).records.push({ type, payload: new ByteWriter().varint(++this.#written).raw(payload).bytes }) },
-      send: (frame) => { this.#hold(frame.bytes.length).frames.push(frame) },
-      answer: (token, outcome) => { this.#hold('reply' in outcome ? outcome.reply.length : 0).answers.push({ token, outcome }) },
-      tell: (event) => { this.#events.push(event) },
-      alarm: (code, text) => { this.#alarms.set(code, { text, untilTick: this.#ticks + ALARM_LASTS_MS / config.timing.tickMs }) },
+      write: ({ type, payload }) => {
+        this.#hold(payload.length).records.push({
+          type,
+          payload: new ByteWriter().varint(++this.#written).raw(payload).bytes,
+        })
+      },
+      send: (frame) => {
+        this.#hold(frame.bytes.length).frames.push(frame)
+      },
+      answer: (token, outcome) => {
+        this.#hold('reply' in outcome ? outcome.reply.length : 0).answers.push({ token, outcome })
+      },
+      tell: (event) => {
+        this.#events.push(event)
+      },
+      alarm: (code, text) => {
+        this.#alarms.set(code, { text, untilTick: this.#ticks + ALARM_LASTS_MS / config.timing.tickMs })
+      },
     })
   }
 
@@ -74,7 +100,11 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
       },
       finish: () => {
         if (!found.splice(0).every((record) => record.index === ++this.#written && this.store.replay(record))) {
-          return fail('corrupt', `Record ${this.#written} of the log is missing or cannot be read.`, 'Refill this member from the others.')
+          return fail(
+            'corrupt',
+            `Record ${this.#written} of the log is missing or cannot be read.`,
+            'Refill this member from the others.',
+          )
         }
         this.#durable = this.#written
         this.store.start()
@@ -140,7 +170,13 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
       apply: turn.records.length === 0 ? NONE : [{ index: this.#written, command: null, token: 0 }],
       answers: released.length === 0 ? NONE : released.flatMap(({ answers }) => answers),
       controls: released.length === 0 ? NONE : released.flatMap(({ controls }) => controls),
-      events, send: NONE, install: null, checkpoint: false, refused: NONE, safeReads: NONE, droppedReads: NONE,
+      events,
+      send: NONE,
+      install: null,
+      checkpoint: false,
+      refused: NONE,
+      safeReads: NONE,
+      droppedReads: NONE,
     }
   }
 
@@ -155,8 +191,15 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
   /** The indexes count this member's own records: those of two members cannot be compared. */
   status(): MachineStatus {
     return {
-      role: 'replica', isLeader: false, term: 0, leaderId: null,
-      firstIndex: this.#compacted + 1, lastIndex: this.#written, persistedIndex: this.#durable, committedIndex: this.#durable, appliedIndex: this.#durable,
+      role: 'replica',
+      isLeader: false,
+      term: 0,
+      leaderId: null,
+      firstIndex: this.#compacted + 1,
+      lastIndex: this.#written,
+      persistedIndex: this.#durable,
+      committedIndex: this.#durable,
+      appliedIndex: this.#durable,
     }
   }
 
@@ -182,7 +225,11 @@ export class StoreHost<Store extends StoreMachine = StoreMachine> implements Pro
 
 const nothing = (): void => undefined
 
-export const hostStore = <Store extends StoreMachine>(name: ProtocolName, open: OpenStore<Store>): Protocol<StoreHost<Store>> => ({
+export const hostStore = <Store extends StoreMachine>(
+  name: ProtocolName,
+  open: OpenStore<Store>,
+): Protocol<StoreHost<Store>> => ({
   name,
-  recover: (config) => new StoreHost({ ...config, wallMs: present(config.wallMs, 'a store is given a wall clock') }, open).recovery(),
+  recover: (config) =>
+    new StoreHost({ ...config, wallMs: present(config.wallMs, 'a store is given a wall clock') }, open).recovery(),
 })

@@ -1,4 +1,7 @@
-/** What a driver exchanges with a store beside frames and records: requests, their outcomes, and the state for snapshots. */
+/**
+ * What a driver exchanges with a store beside frames and records: requests, their outcomes, and the state for
+ * snapshots.
+ */
 import type { Result } from '../base'
 import type { Level, PositionVector } from './levels'
 
@@ -14,7 +17,12 @@ export interface StoreRequest {
 
 export type StoreOutcome =
   /** `ageMs`: see `Standing`. */
-  | { readonly kind: 'answered'; readonly reply: Uint8Array; readonly vector: PositionVector; readonly ageMs: number | null }
+  | {
+      readonly kind: 'answered'
+      readonly reply: Uint8Array
+      readonly vector: PositionVector
+      readonly ageMs: number | null
+    }
   /** Nothing was done. */
   | { readonly kind: 'busy' | 'not-yet' | 'level-refused' | 'other-lineage' }
   /** The command was begun, and may show up later. */

@@ -1,8 +1,10 @@
 /**
- * The contract of stores: groups without an order of commands, in which every member takes requests and answers them itself (ADR 23).
+ * The contract of stores: groups without an order of commands, in which every member takes requests and answers them
+ * itself (ADR 23).
  *
- * A store changes its memory at once and writes a record of the change. Nothing that it says, to a member or to a client, leaves before all that it
- * wrote until the end of that turn is durable. So nobody ever hears of a state, a number or a stamp that a crash could take back.
+ * A store changes its memory at once and writes a record of the change. Nothing that it says, to a member or to a
+ * client, leaves before all that it wrote until the end of that turn is durable. So nobody ever hears of a state, a
+ * number or a stamp that a crash could take back.
  */
 import type { GroupObservation } from '../observation'
 import type { Control, ControlOutcome } from './control'
@@ -10,7 +12,10 @@ import type { Frame, MachineConfig, MachineEvent } from './machine'
 import type { LogRecord } from './records'
 import type { StoreOutcome, StoreRequest, StoreState } from './store-requests'
 
-export interface StoreConfig extends Pick<MachineConfig, 'groupId' | 'nodeId' | 'members' | 'timing' | 'random' | 'limits'> {
+export interface StoreConfig extends Pick<
+  MachineConfig,
+  'groupId' | 'nodeId' | 'members' | 'timing' | 'random' | 'limits'
+> {
   /** The wall clock of this member, in whole milliseconds. It may jump, also back. */
   readonly wallMs: () => number
 }
@@ -25,7 +30,10 @@ export interface StoreOutput {
   alarm(code: string, text: string): void
 }
 
-/** At its start a store gets `restore` if there is a snapshot, `replay` for each record after the snapshot, then `start`. */
+/**
+ * At its start a store gets `restore` if there is a snapshot, `replay` for each record after the snapshot, then
+ * `start`.
+ */
 export interface StoreMachine extends StoreState {
   /** Makes the change of a record again. Returns false if the record cannot be read. */
   replay(record: LogRecord): boolean

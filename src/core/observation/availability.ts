@@ -1,7 +1,16 @@
 /** Evidence on whether writes succeed, and on which members can take over. */
 
 /** The operator has configured a member this way, so the cluster is healthy with it. */
-export const INTENDED_REASONS = ['priority', 'tag', 'delayed', 'filtered', 'not-synchronous', 'other-source', 'paused', 'configuration'] as const
+export const INTENDED_REASONS = [
+  'priority',
+  'tag',
+  'delayed',
+  'filtered',
+  'not-synchronous',
+  'other-source',
+  'paused',
+  'configuration',
+] as const
 /** A member was meant to be able to take over, and cannot now. */
 export const FAULT_REASONS = ['lag', 'diverged', 'replay-stopped', 'syncing', 'disconnected', 'unhealthy'] as const
 export type IneligibilityReason = (typeof INTENDED_REASONS)[number] | (typeof FAULT_REASONS)[number]
@@ -10,7 +19,10 @@ export type IneligibilityReason = (typeof INTENDED_REASONS)[number] | (typeof FA
 export interface Ineligibility {
   readonly memberId: string
   readonly reason: IneligibilityReason
-  /** The setting or state that decides, in the engine's spelling: "replica-priority 0". It holds no figure that changes from poll to poll. */
+  /**
+   * The setting or state that decides, in the engine's spelling: "replica-priority 0". It holds no figure that changes
+   * from poll to poll.
+   */
   readonly setting: string
 }
 

@@ -1,4 +1,7 @@
-/** What the members of a sharded cluster say of slots, moves, transactions and sagas. Observations are recorded, so they name keys and hold no values. */
+/**
+ * What the members of a sharded cluster say of slots, moves, transactions and sagas. Observations are recorded, so they
+ * name keys and hold no values.
+ */
 
 /** Slots in rising ranges, as `0-41,300`. Empty for none. */
 export type SlotRanges = string
@@ -21,7 +24,10 @@ export interface ShardEntry {
   readonly isLeaving: boolean
 }
 
-/** Why a move was taken back. `too-fast`: keys changed faster than they were copied. `differs`: the copy was not equal to its source. */
+/**
+ * Why a move was taken back. `too-fast`: keys changed faster than they were copied. `differs`: the copy was not equal
+ * to its source.
+ */
 export type MoveFailure = 'cancelled' | 'no-space' | 'too-fast' | 'differs' | 'group-lost'
 
 export interface Move {
@@ -69,7 +75,9 @@ export interface MoveProgress {
 
 /** How many transactions and sagas an observation names at most for each group, and how much of their keys. */
 export const TRANSACTIONS_TOLD = {
-  countMax: 16, keysMax: 8, keyCharactersMax: 128,
+  countMax: 16,
+  keysMax: 8,
+  keyCharactersMax: 128,
   /** Of both together, as JSON. The most groups then take less than half of the longest line that a console reads. */
   bytesMax: 12 * 1024,
   /** Keys are cut to this where `bytesMax` is too little. Any one transaction and any one saga then fit together. */

@@ -1,6 +1,7 @@
 /**
- * Members that say of others that they broke the protocol. No word is taken for true: where one accuses another, one of the two is
- * faulty, either because it did it or because it made it up. How many are faulty at least follows from all accusations together.
+ * Members that say of others that they broke the protocol. No word is taken for true: where one accuses another, one of
+ * the two is faulty, either because it did it or because it made it up. How many are faulty at least follows from all
+ * accusations together.
  */
 import type { Survey } from './survey'
 
@@ -21,17 +22,23 @@ const SEARCHED_MAX = 16
 export function accusationsOf(survey: Survey): readonly Accusation[] {
   return survey.voices.flatMap((voice) =>
     (voice.answering ? (voice.observation?.alarms ?? []) : []).flatMap(({ code, text, about, proof }) =>
-      code === MISBEHAVIOUR && about !== undefined && about !== voice.id ? [{ by: voice.id, about, text, isProven: proof !== undefined }] : []))
+      code === MISBEHAVIOUR && about !== undefined && about !== voice.id
+        ? [{ by: voice.id, about, text, isProven: proof !== undefined }]
+        : [],
+    ),
+  )
 }
 
 /**
- * How many of `among` are faulty at least: the proven liars, and the smallest set that holds the accuser or the accused of each accusation between two others. An
- * accusation that concerns somebody else may be explained by that one.
+ * How many of `among` are faulty at least: the proven liars, and the smallest set that holds the accuser or the accused
+ * of each accusation between two others. An accusation that concerns somebody else may be explained by that one.
  */
 export function faultyAtLeast(accusations: readonly Accusation[], among: ReadonlySet<string>): number {
   const proven = new Set(accusations.flatMap(({ about, isProven }) => (isProven && among.has(about) ? [about] : [])))
   // What a proven liar says, and what is said of it, needs no other one to be faulty.
-  const inside = accusations.filter(({ by, about }) => among.has(by) && among.has(about) && !proven.has(by) && !proven.has(about))
+  const inside = accusations.filter(
+    ({ by, about }) => among.has(by) && among.has(about) && !proven.has(by) && !proven.has(about),
+  )
   return proven.size + explaining(inside)
 }
 

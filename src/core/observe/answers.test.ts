@@ -5,11 +5,19 @@ import { DEFAULT_THRESHOLDS, derive, eventsBetween, recall, say, timeInWords } f
 
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5']
 const at = (afterMs: number, said: readonly NodeObservation[]): ClusterMoment =>
-  momentOf(said.map((each) => ({ ...each, atMs: NOW + afterMs })), expecting(FIVE.slice(0, Math.max(3, said.length))), NOW + afterMs)
-const last = (...story: ClusterMoment[]) => derive(story.at(-1) as ClusterMoment, story.at(-1)?.atMs ?? 0, undefined, story.slice(0, -1))
+  momentOf(
+    said.map((each) => ({ ...each, atMs: NOW + afterMs })),
+    expecting(FIVE.slice(0, Math.max(3, said.length))),
+    NOW + afterMs,
+  )
+const last = (...story: ClusterMoment[]) =>
+  derive(story.at(-1) as ClusterMoment, story.at(-1)?.atMs ?? 0, undefined, story.slice(0, -1))
 const told = (...story: ClusterMoment[]): string[] =>
-  story.flatMap((each, i) => eventsBetween(story[i - 1] ?? null, each, undefined, recall(story.slice(0, i)))).map(({ severity, sentence }) => `${severity}: ${say(sentence)}`)
-const five = (words: (id: string) => Told): NodeObservation[] => FIVE.map((id) => (id === 'n2' ? leader : answered)(id, { voters: FIVE, ...words(id) }))
+  story
+    .flatMap((each, i) => eventsBetween(story[i - 1] ?? null, each, undefined, recall(story.slice(0, i))))
+    .map(({ severity, sentence }) => `${severity}: ${say(sentence)}`)
+const five = (words: (id: string) => Told): NodeObservation[] =>
+  FIVE.map((id) => (id === 'n2' ? leader : answered)(id, { voters: FIVE, ...words(id) }))
 
 const calm = [answered('n1'), leader('n2'), answered('n3')]
 const headless = [answered('n1'), silent('n2', 'refused'), answered('n3')]
@@ -20,27 +28,53 @@ describe('a leader dies', () => {
 
   test('three answers, one issue, and an election that is no loss of the quorum', () => {
     const found = last(...story, at(120_000, elected))
-    expect(say(found.sentence)).toBe(`Writes go on. n3 leads since ${timeInWords(NOW + 428)} (term 8). n2 refuses connections for 2 min; losing one more stops writes.`)
+    expect(say(found.sentence)).toBe(
+      `Writes go on. n3 leads since ${timeInWords(NOW + 428)} (term 8). n2 refuses connections for 2 min; losing one more stops writes.`,
+    )
     expect(found).toMatchObject({ need: 'needs-you', issues: [{ key: 'node-failed:n2' }] })
-    expect(told(...story).filter((line) => /critical|Quorum|no leader/.test(line))).toEqual(['info: There was no leader for 328 ms.'])
+    expect(told(...story).filter((line) => /critical|Quorum|no leader/.test(line))).toEqual([
+      'info: There was no leader for 328 ms.',
+    ])
     expect(say(last(...story, at(3 * 86_400_000 + 428, elected)).sentence)).toContain('n3 leads for 3 d')
   })
 
   test('and then a second member: now the quorum is lost, until a leader is back', () => {
-    expect(told(at(0, calm), at(100, headless), at(200, headless.with(0, silent('n1', 'refused'))), at(300, headless), at(400, elected)).filter((line) => line.includes('Quorum')))
-      .toEqual(['critical: Quorum lost: 1 of 3 voters answers.', 'info: Quorum regained: 2 of 3 voters agree.'])
+    expect(
+      told(
+        at(0, calm),
+        at(100, headless),
+        at(200, headless.with(0, silent('n1', 'refused'))),
+        at(300, headless),
+        at(400, elected),
+      ).filter((line) => line.includes('Quorum')),
+    ).toEqual(['critical: Quorum lost: 1 of 3 voters answers.', 'info: Quorum regained: 2 of 3 voters agree.'])
   })
 
-  test.each([[[]], [[at(300, headless)]]])('a quorum is regained although nothing was known while the members started again', (between) => {
-    const both = (how: 'refused' | 'unknown') => [silent('n1', how), silent('n2', how), answered('n3')]
-    expect(told(at(0, calm), at(100, both('refused')), at(200, both('unknown')), ...between, at(400, elected)).filter((line) => line.includes('Quorum')))
-      .toEqual(['critical: Quorum lost: 1 of 3 voters answers.', 'info: Quorum regained: 2 of 3 voters agree.'])
-  })
+  test.each([[[]], [[at(300, headless)]]])(
+    'a quorum is regained although nothing was known while the members started again',
+    (between) => {
+      const both = (how: 'refused' | 'unknown') => [silent('n1', how), silent('n2', how), answered('n3')]
+      expect(
+        told(at(0, calm), at(100, both('refused')), at(200, both('unknown')), ...between, at(400, elected)).filter(
+          (line) => line.includes('Quorum'),
+        ),
+      ).toEqual(['critical: Quorum lost: 1 of 3 voters answers.', 'info: Quorum regained: 2 of 3 voters agree.'])
+    },
+  )
 
   test.each([
     ['was started later', [at(0, []), at(10, elected.slice(1, 2)), at(20, elected.slice(1))]],
     ['slept', [at(-60_000, calm)]],
-    ['heard nobody', [at(-60_000, calm), at(0, ['n1', 'n2', 'n3'].map((id) => silent(id)))]],
+    [
+      'heard nobody',
+      [
+        at(-60_000, calm),
+        at(
+          0,
+          ['n1', 'n2', 'n3'].map((id) => silent(id)),
+        ),
+      ],
+    ],
   ])('a console that %s does not know since when the next one leads', (_name, before) => {
     expect(say(last(...before, at(100, elected), at(200, elected)).sentence)).toContain('n3 leads (term 8).')
   })
@@ -48,31 +82,53 @@ describe('a leader dies', () => {
 
 test('a follower that wakes up and names the old leader tells of no election', () => {
   const alone = [silent('n1'), answered('n2', { leader: null }), silent('n3', 'ended')]
-  expect(told(at(0, calm), at(100, alone), at(200, alone), at(300, alone.with(0, answered('n1')))).join()).not.toContain('elected')
+  expect(
+    told(at(0, calm), at(100, alone), at(200, alone), at(300, alone.with(0, answered('n1')))).join(),
+  ).not.toContain('elected')
 })
 
 test.each([
   ['another member', [answered('n1', { leader: null }), silent('n2', 'refused'), silent('n3', 'refused')]],
   ['the next leader', [silent('n1'), silent('n2'), answered('n3', { leader: null })]],
 ])('the election after an outage has its time if %s answered all along', (_name, outage) => {
-  expect(say(last(at(0, calm), at(60_000, outage), at(60_500, elected)).sentence)).toContain(`n3 leads since ${timeInWords(NOW + 60_500)}`)
+  expect(say(last(at(0, calm), at(60_000, outage), at(60_500, elected)).sentence)).toContain(
+    `n3 leads since ${timeInWords(NOW + 60_500)}`,
+  )
 })
 
 describe('cuts', () => {
-  const cut = (isCut: (one: string, other: string) => boolean, forMs: number, words: (id: string) => Told = () => ({})) =>
-    last(at(0, five((id) => ({ ...words(id), links: FIVE.filter((other) => other !== id).map((other) => link(other, true, isCut(id, other) ? forMs : 5)) }))))
+  const cut = (
+    isCut: (one: string, other: string) => boolean,
+    forMs: number,
+    words: (id: string) => Told = () => ({}),
+  ) =>
+    last(
+      at(
+        0,
+        five((id) => ({
+          ...words(id),
+          links: FIVE.filter((other) => other !== id).map((other) => link(other, true, isCut(id, other) ? forMs : 5)),
+        })),
+      ),
+    )
   const across = (one: string, other: string): boolean => one > 'n3' !== other > 'n3'
-  const adrift = (id: string): Told => (id === 'n4' ? { leader: null, term: 9 } : { last: 9_000, committed: 9_000, applied: id === 'n5' ? 100 : 9_000 })
+  const adrift = (id: string): Told =>
+    id === 'n4' ? { leader: null, term: 9 } : { last: 9_000, committed: 9_000, applied: id === 'n5' ? 100 : 9_000 }
 
   test('a partition is one issue, and nothing else is blamed while it shows', () => {
     expect(cut(across, 2_000, adrift).issues).toEqual([])
     const { issues, sentence } = cut(across, 4_000, adrift)
-    expect(issues.map((each) => [each.key, each.nodeIds, say(each.sentence)])).toEqual([['link-failed:partition', ['n4', 'n5'], 'n4, n5 are cut off from n1, n2, n3.']])
+    expect(issues.map((each) => [each.key, each.nodeIds, say(each.sentence)])).toEqual([
+      ['link-failed:partition', ['n4', 'n5'], 'n4, n5 are cut off from n1, n2, n3.'],
+    ])
     expect(say(sentence)).toContain('n4, n5 are cut off from the others; losing one more stops writes.')
   })
 
   test('a member that dies in a partition does not hide it', () => {
-    const split = five((id) => ({ ...(id > 'n2' && { leader: null }), links: FIVE.filter((other) => other !== id).map((other) => link(other, id > 'n2' === other > 'n2')) }))
+    const split = five((id) => ({
+      ...(id > 'n2' && { leader: null }),
+      links: FIVE.filter((other) => other !== id).map((other) => link(other, id > 'n2' === other > 'n2')),
+    }))
     const { issues, sentence } = last(at(0, split.with(4, silent('n5', 'ended'))))
     expect(issues.map(({ key }) => key)).toContain('link-failed:partition')
     expect(say(sentence)).toContain('n3, n4 are cut off from n1, n2. n5 is down.')
@@ -80,7 +136,11 @@ describe('cuts', () => {
 
   test('a slow link is one issue', () => {
     const slowTo = (id: string): Told => ({ links: [{ ...link(id, true), rttMs: 900 }] })
-    expect(last(at(0, [answered('n1', slowTo('n3')), leader('n2'), answered('n3', slowTo('n1'))])).issues.map(({ key }) => key)).toEqual(['high-latency:n1<>n3'])
+    expect(
+      last(at(0, [answered('n1', slowTo('n3')), leader('n2'), answered('n3', slowTo('n1'))])).issues.map(
+        ({ key }) => key,
+      ),
+    ).toEqual(['high-latency:n1<>n3'])
   })
 
   test('a link that is cut both ways blames no direction', () => {
@@ -91,15 +151,30 @@ describe('cuts', () => {
 
 test('members that fail together are called by their zone', () => {
   const moment = at(0, [...five(() => ({})).slice(0, 3), silent('n4'), silent('n5')])
-  const zoned = (from: string): string => say(last({ ...moment, expected: moment.expected.map((each) => ({ ...each, domain: each.id >= from ? 'b' : 'a' })) }).sentence)
+  const zoned = (from: string): string =>
+    say(
+      last({ ...moment, expected: moment.expected.map((each) => ({ ...each, domain: each.id >= from ? 'b' : 'a' })) })
+        .sentence,
+    )
   expect(zoned('n4')).toContain('Zone b (n4, n5) is silent;')
   expect(zoned('n3')).toContain('n4, n5 are silent;')
 })
 
 test('a full database stops writes although all agree, and is one issue', () => {
-  const { sentence, need, issues } = last(at(0, five(() => ({ alarms: ['NOSPACE'] }))))
-  expect([say(sentence), need, issues.length]).toEqual(['Writes have stopped. n2 leads (term 7). The database is full (alarm NOSPACE).', 'needs-you', 1])
-  expect(issues.map((each) => [say(each.sentence), each.advice])).toEqual([['The database is full (alarm NOSPACE); writes have stopped.', 'advice.alarm.nospace']])
+  const { sentence, need, issues } = last(
+    at(
+      0,
+      five(() => ({ alarms: ['NOSPACE'] })),
+    ),
+  )
+  expect([say(sentence), need, issues.length]).toEqual([
+    'Writes have stopped. n2 leads (term 7). The database is full (alarm NOSPACE).',
+    'needs-you',
+    1,
+  ])
+  expect(issues.map((each) => [say(each.sentence), each.advice])).toEqual([
+    ['The database is full (alarm NOSPACE); writes have stopped.', 'advice.alarm.nospace'],
+  ])
 })
 
 test('one slow answer changes nothing; slowness that lasts is the third answer', () => {
@@ -107,10 +182,14 @@ test('one slow answer changes nothing; slowness that lasts is the third answer',
   expect(last(at(0, slow), at(500, calm), at(6_000, slow)).need).toBe('well')
   const { need, sentence } = last(at(0, slow), at(6_000, slow))
   expect([need, sentence.rest?.[1]?.key]).toEqual(['watch', 'issue.high-latency.node'])
-  expect(derive(at(6_000, slow), NOW + 6_000, { ...DEFAULT_THRESHOLDS, rulesOff: ['high-latency'] }, [at(0, slow)]).need).toBe('well')
+  expect(
+    derive(at(6_000, slow), NOW + 6_000, { ...DEFAULT_THRESHOLDS, rulesOff: ['high-latency'] }, [at(0, slow)]).need,
+  ).toBe('well')
 })
 
 test.each([1, 2])('%i voters that all run are well', (count) => {
   const voters = ['n2', 'n1'].slice(0, count)
-  expect(derive(momentOf([leader('n2', { voters }), answered('n1', { voters })].slice(0, count), expecting(voters)), NOW)).toMatchObject({ state: 'quorate', need: 'well', issues: [] })
+  expect(
+    derive(momentOf([leader('n2', { voters }), answered('n1', { voters })].slice(0, count), expecting(voters)), NOW),
+  ).toMatchObject({ state: 'quorate', need: 'well', issues: [] })
 })

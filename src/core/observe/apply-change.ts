@@ -19,7 +19,12 @@ function sharing(observation: NodeObservation, known: NodeObservation | undefine
   if (observation.groups.length > SHARING_GROUPS_MAX) return observation
   const groups = observation.groups.map((group, i) => {
     const members = known?.groups[i]?.members
-    return Array.isArray(group.members) && Array.isArray(members) && group.members !== members && isSameList(group.members, members) ? { ...group, members } : group
+    return Array.isArray(group.members) &&
+      Array.isArray(members) &&
+      group.members !== members &&
+      isSameList(group.members, members)
+      ? { ...group, members }
+      : group
   })
   return groups.some((group, i) => group !== observation.groups[i]) ? { ...observation, groups } : observation
 }

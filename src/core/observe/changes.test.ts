@@ -2,9 +2,22 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { unknown, type ClusterMoment, type NodeObservation } from '../observation'
 import { answered, leader, link, momentOf, NOW, peer, silent } from './cluster.fixture'
-import { applyChange, DEFAULT_THRESHOLDS, derive, eventsBetween, recall, samplesOf, samplesOfLag, say, SENTENCES, timelineOf, type Earlier } from './index'
+import {
+  applyChange,
+  DEFAULT_THRESHOLDS,
+  derive,
+  eventsBetween,
+  recall,
+  samplesOf,
+  samplesOfLag,
+  say,
+  SENTENCES,
+  timelineOf,
+  type Earlier,
+} from './index'
 
-const kinds = (before: ClusterMoment | null, after: ClusterMoment): string[] => eventsBetween(before, after).map(({ kind, nodeId }) => (nodeId === undefined ? kind : `${kind} ${nodeId}`))
+const kinds = (before: ClusterMoment | null, after: ClusterMoment): string[] =>
+  eventsBetween(before, after).map(({ kind, nodeId }) => (nodeId === undefined ? kind : `${kind} ${nodeId}`))
 
 describe('events', () => {
   const calm = momentOf([answered('n1'), leader('n2'), answered('n3')])
@@ -40,69 +53,125 @@ describe('events', () => {
 
   function electingWithoutFences(): ClusterMoment {
     const candidates = ['n1', 'n3'].map((id) => answered(id, { role: 'candidate', leader: null }))
-    return momentOf([silent('n2', 'refused'), ...candidates.map((said) => ({ ...said, groups: said.groups.map((group) => ({ ...group, fence: unknown('not-reported') })) }))])
+    return momentOf([
+      silent('n2', 'refused'),
+      ...candidates.map((said) => ({
+        ...said,
+        groups: said.groups.map((group) => ({ ...group, fence: unknown('not-reported') })),
+      })),
+    ])
   }
 
   test('a candidate that tells no fence is told of once, not with each answer', () => {
-    expect(eventsBetween(calm, electingWithoutFences()).map(({ sentence }) => say(sentence))).toContain('n1 looks for a leader.')
+    expect(eventsBetween(calm, electingWithoutFences()).map(({ sentence }) => say(sentence))).toContain(
+      'n1 looks for a leader.',
+    )
     expect(kinds(electingWithoutFences(), electingWithoutFences())).toEqual([])
   })
 
   test('a leader is new although no member told its fence during the election', () => {
     const untold = electingWithoutFences()
-    const led = momentOf([silent('n2', 'refused'), leader('n3', { term: 8 }), answered('n1', { term: 8, leader: 'n3' })])
-    const elected = (earlier: Earlier) => eventsBetween(untold, led, DEFAULT_THRESHOLDS, earlier).filter(({ kind }) => kind === 'leader-elected').map(({ nodeId }) => nodeId)
+    const led = momentOf([
+      silent('n2', 'refused'),
+      leader('n3', { term: 8 }),
+      answered('n1', { term: 8, leader: 'n3' }),
+    ])
+    const elected = (earlier: Earlier) =>
+      eventsBetween(untold, led, DEFAULT_THRESHOLDS, earlier)
+        .filter(({ kind }) => kind === 'leader-elected')
+        .map(({ nodeId }) => nodeId)
     expect([elected(recall([calm, untold])), elected(recall([untold]))]).toEqual([['n3'], []])
   })
 
   test('who answers for the first time is not told as being back, and neither is a link', () => {
     const unborn = momentOf([silent('n1', 'unknown'), answered('n2', { links: [link('n1', false)] })])
     const born = momentOf([answered('n1'), answered('n2', { links: [link('n1', true)] })])
-    const words = (earlier: Earlier): string[] => eventsBetween(unborn, born, DEFAULT_THRESHOLDS, earlier).slice(0, 2).map((event) => say(event.sentence))
+    const words = (earlier: Earlier): string[] =>
+      eventsBetween(unborn, born, DEFAULT_THRESHOLDS, earlier)
+        .slice(0, 2)
+        .map((event) => say(event.sentence))
     expect(words(recall([unborn]))).toEqual(['n1 answers.', 'The link from n2 to n1 is up.'])
     expect(words(recall([born, unborn]))).toEqual(['n1 answers again.', 'The link from n2 to n1 is up again.'])
   })
 
   test('links, alarms, versions and members', () => {
     const before = momentOf([leader('n2', { links: [link('n1', true)] }), answered('n1')])
-    const after = momentOf([{ ...leader('n2', { links: [link('n1', false)], alarms: ['CORRUPT'], voters: ['n1', 'n2', 'n4'] }), version: '2' }, answered('n1')])
-    expect(kinds(before, after)).toEqual(['link-down n2', 'alarm-raised n2', 'version-changed n2', 'member-added n4', 'member-removed n3', 'disagreement'])
+    const after = momentOf([
+      {
+        ...leader('n2', { links: [link('n1', false)], alarms: ['CORRUPT'], voters: ['n1', 'n2', 'n4'] }),
+        version: '2',
+      },
+      answered('n1'),
+    ])
+    expect(kinds(before, after)).toEqual([
+      'link-down n2',
+      'alarm-raised n2',
+      'version-changed n2',
+      'member-added n4',
+      'member-removed n3',
+      'disagreement',
+    ])
   })
 
   test('a deposed leader changes its role', () => {
-    expect(kinds(calm, applyChange(calm, answered('n2', { term: 8, leader: null, atMs: NOW + 1 })))).toContain('role-changed n2')
+    expect(kinds(calm, applyChange(calm, answered('n2', { term: 8, leader: null, atMs: NOW + 1 })))).toContain(
+      'role-changed n2',
+    )
   })
 })
 
 describe('timeline', () => {
-  const change = (nodeId: string, atMs: number, told: Parameters<typeof answered>[1] = {}): NodeObservation => answered(nodeId, { atMs: NOW + atMs, ...told })
+  const change = (nodeId: string, atMs: number, told: Parameters<typeof answered>[1] = {}): NodeObservation =>
+    answered(nodeId, { atMs: NOW + atMs, ...told })
 
   test('merges what stays the same, marks elections, and leaves a gap where nothing was heard', () => {
     const base = momentOf([change('n1', 0)])
-    const changes = [change('n1', 1_000), change('n1', 2_000), change('n1', 2_500, { role: 'candidate', term: 8, leader: null }), change('n1', 2_600, { role: 'leader', term: 8, leader: 'n1' }), change('n1', 20_000, { role: 'leader', term: 8, leader: 'n1' })]
+    const changes = [
+      change('n1', 1_000),
+      change('n1', 2_000),
+      change('n1', 2_500, { role: 'candidate', term: 8, leader: null }),
+      change('n1', 2_600, { role: 'leader', term: 8, leader: 'n1' }),
+      change('n1', 20_000, { role: 'leader', term: 8, leader: 'n1' }),
+    ]
     const { spans, marks } = timelineOf(base, changes, NOW, NOW + 21_000)
     expect(spans.map(({ fromMs, toMs, role }) => [fromMs - NOW, toMs - NOW, role])).toEqual([
-      [0, 2_500, 'follower'], [2_500, 2_600, 'candidate'], [2_600, 5_600, 'leader'], [20_000, 21_000, 'leader'],
+      [0, 2_500, 'follower'],
+      [2_500, 2_600, 'candidate'],
+      [2_600, 5_600, 'leader'],
+      [20_000, 21_000, 'leader'],
     ])
-    expect(marks.map(({ atMs, kind }) => [atMs - NOW, kind])).toEqual([[2_500, 'election-started'], [2_600, 'leader-lost'], [2_600, 'leader-elected']])
+    expect(marks.map(({ atMs, kind }) => [atMs - NOW, kind])).toEqual([
+      [2_500, 'election-started'],
+      [2_600, 'leader-lost'],
+      [2_600, 'leader-elected'],
+    ])
   })
 
   test('spans of a member never overlap and stay within the range', () => {
-    const step = fc.record({ node: fc.constantFrom('n1', 'n2'), wait: fc.integer({ min: 0, max: 5_000 }), role: fc.constantFrom('leader', 'follower', 'candidate'), term: fc.integer({ min: 1, max: 4 }) })
-    fc.assert(fc.property(fc.array(step, { maxLength: 40 }), fc.integer({ min: 0, max: 60_000 }), (steps, length) => {
-      let atMs = 0
-      const changes = steps.map(({ node, wait, role, term }) => change(node, (atMs += wait), { role, term, leader: role === 'leader' ? node : null }))
-      const { spans } = timelineOf(momentOf([]), changes, NOW, NOW + length)
-      for (const node of ['n1', 'n2']) {
-        let end = NOW
-        for (const span of spans.filter(({ nodeId }) => nodeId === node)) {
-          expect(span.fromMs).toBeGreaterThanOrEqual(end)
-          expect(span.toMs).toBeGreaterThan(span.fromMs)
-          end = span.toMs
+    const step = fc.record({
+      node: fc.constantFrom('n1', 'n2'),
+      wait: fc.integer({ min: 0, max: 5_000 }),
+      role: fc.constantFrom('leader', 'follower', 'candidate'),
+      term: fc.integer({ min: 1, max: 4 }),
+    })
+    fc.assert(
+      fc.property(fc.array(step, { maxLength: 40 }), fc.integer({ min: 0, max: 60_000 }), (steps, length) => {
+        let atMs = 0
+        const changes = steps.map(({ node, wait, role, term }) =>
+          change(node, (atMs += wait), { role, term, leader: role === 'leader' ? node : null }),
+        )
+        const { spans } = timelineOf(momentOf([]), changes, NOW, NOW + length)
+        for (const node of ['n1', 'n2']) {
+          let end = NOW
+          for (const span of spans.filter(({ nodeId }) => nodeId === node)) {
+            expect(span.fromMs).toBeGreaterThanOrEqual(end)
+            expect(span.toMs).toBeGreaterThan(span.fromMs)
+            end = span.toMs
+          }
+          expect(end).toBeLessThanOrEqual(NOW + length)
         }
-        expect(end).toBeLessThanOrEqual(NOW + length)
-      }
-    }))
+      }),
+    )
   })
 })
 
@@ -110,26 +179,42 @@ describe('changes and samples', () => {
   test('an older observation changes nothing', () => {
     const moment = momentOf([answered('n1')])
     expect(applyChange(moment, answered('n1', { atMs: NOW - 1 }))).toBe(moment)
-    expect(applyChange(moment, answered('n2', { atMs: NOW + 5 }))).toMatchObject({ atMs: NOW + 5, observations: [{ nodeId: 'n1' }, { nodeId: 'n2' }] })
+    expect(applyChange(moment, answered('n2', { atMs: NOW + 5 }))).toMatchObject({
+      atMs: NOW + 5,
+      observations: [{ nodeId: 'n1' }, { nodeId: 'n2' }],
+    })
   })
 
   test('what is unknown gives no sample', () => {
     expect(samplesOf(silent('n1')).map(({ metric, value }) => [metric, value])).toEqual([['up', 0]])
     const samples = samplesOf(leader('n2', { peers: [peer('n1', 5)], links: [link('n1', true)] }))
-    expect(samples.find(({ metric }) => metric === 'lag-entries')).toEqual({ nodeId: 'n2', peerId: 'n1', metric: 'lag-entries', atMs: NOW, value: 5 })
+    expect(samples.find(({ metric }) => metric === 'lag-entries')).toEqual({
+      nodeId: 'n2',
+      peerId: 'n1',
+      metric: 'lag-entries',
+      atMs: NOW,
+      value: 5,
+    })
     expect(samples.some(({ metric }) => metric === 'lag-bytes')).toBe(false)
   })
 
   test('lag that nobody reports is sampled from the derivation, under the same name', () => {
     const derivation = derive(momentOf([answered('n1', { applied: 90 }), leader('n2')]), NOW)
-    expect(samplesOfLag(derivation)).toEqual([{ nodeId: 'n2', peerId: 'n1', metric: 'lag-entries', atMs: NOW, value: 10 }])
+    expect(samplesOfLag(derivation)).toEqual([
+      { nodeId: 'n2', peerId: 'n1', metric: 'lag-entries', atMs: NOW, value: 10 },
+    ])
   })
 })
 
 describe('sentences', () => {
   const keys = Object.keys(SENTENCES)
   test.each(keys)('%s has English words that use its parameters only', (key) => {
-    const parameters = Object.fromEntries(SENTENCES[key as keyof typeof SENTENCES].map((name: string) => [name, name.endsWith('Key') ? 'role.leader' : name.endsWith('Ms') ? 5_000 : `<${name}>`]))
+    const parameters = Object.fromEntries(
+      SENTENCES[key as keyof typeof SENTENCES].map((name: string) => [
+        name,
+        name.endsWith('Key') ? 'role.leader' : name.endsWith('Ms') ? 5_000 : `<${name}>`,
+      ]),
+    )
     const words = say({ key, parameters })
     expect(words).not.toMatch(/[{}]|undefined/)
     expect(words).not.toBe(key)

@@ -98,11 +98,13 @@ export const CLAIMS_IN_ENGLISH = {
   'margin.plain': 'Can lose {canLose}.',
   'margin.at-least': 'Can lose at least {canLose}.',
   'margin.not-known': 'It is not known how many it can lose.',
-  'margin.standbys.ineligible': '{count} standby follows, and nobody can take over. | {count} standbys follow, and nobody can take over.',
+  'margin.standbys.ineligible':
+    '{count} standby follows, and nobody can take over. | {count} standbys follow, and nobody can take over.',
   'margin.ineligible': '{names} cannot take over: {reasonKey} ({setting}).',
   'margin.dependency.none': 'Losing one member of {name}, which it depends on, stops writes.',
   'margin.dependency.more': 'Can lose {canLose}, limited by {name}, which it depends on.',
-  'margin.dependency.failsafe': 'Can lose {canLose}: without {name}, which it depends on, failsafe mode keeps the primary but allows no failover.',
+  'margin.dependency.failsafe':
+    'Can lose {canLose}: without {name}, which it depends on, failsafe mode keeps the primary but allows no failover.',
   'margin.dependency.unknown': 'The margin is not known: {name}, which it depends on, is not observed.',
   'groups.unobserved': 'The margin of {count} of {total} {nounsKey} is not known.',
   'groups.one.unobserved': '{kindKey} {group} has an unknown margin.',
@@ -141,16 +143,20 @@ export const CLAIMS_IN_ENGLISH = {
   'issue.not-observed.no-secret': 'Quorate lacks the password or key for {names}.',
   'issue.not-observed.host': 'Quorate cannot reach {hosts}, and so does not see {names}.',
   'issue.not-observed.tunnel-down': 'The tunnel to {names} is down.',
-  'issue.not-observed.auth-failed': '{names} rejects the credentials of Quorate. | {names} reject the credentials of Quorate.',
+  'issue.not-observed.auth-failed':
+    '{names} rejects the credentials of Quorate. | {names} reject the credentials of Quorate.',
   'issue.not-observed.unidentified': 'No member has ever answered at {names}.',
   'issue.not-observed.unreachable': 'Quorate cannot reach {names}.',
   'issue.not-observed.unread': 'Quorate cannot reach {names}. {reason}',
   'cause.unread': 'The connection ends with an error. Nothing shows that the members have failed.',
   'state.unknown.unread': 'Unknown. {reason}',
   'reachability.reported-down': 'its host is not reached, and the other members have lost it too',
-  'advice.save-former-primary': 'Copy the data of the former primary before it starts again: rejoining discards the writes that only it holds.',
-  'waits.refuses': '{leader} takes writes only with {count} standby, and {present} can confirm ({setting}). | {leader} takes writes only with {count} standbys, and {present} can confirm ({setting}).',
-  'cause.route': 'The route from this console may be cut: a VPN, a firewall or a jump host. Nothing shows that the members have failed.',
+  'advice.save-former-primary':
+    'Copy the data of the former primary before it starts again: rejoining discards the writes that only it holds.',
+  'waits.refuses':
+    '{leader} takes writes only with {count} standby, and {present} can confirm ({setting}). | {leader} takes writes only with {count} standbys, and {present} can confirm ({setting}).',
+  'cause.route':
+    'The route from this console may be cut: a VPN, a firewall or a jump host. Nothing shows that the members have failed.',
   'cause.unidentified': 'That server is down or the address is wrong. Other members may be running.',
   'advice.check-route': 'Check the route from this machine. If it works, check the members from another machine.',
   'advice.other-address': 'Give the address of another member.',
@@ -164,9 +170,12 @@ export const CLAIMS_IN_ENGLISH = {
   'advice.canary.blocked': 'See on the leader what its sessions wait for.',
   'advice.canary.failed': 'Check the login of the canary and its key or table, then switch it on again.',
   'issue.dependency-down.plain': '{name}, which this cluster depends on, takes no writes.',
-  'issue.dependency-down.failsafe': '{name}, which this cluster depends on, takes no writes. Failsafe mode keeps the primary until one more member fails.',
+  'issue.dependency-down.failsafe':
+    '{name}, which this cluster depends on, takes no writes. Failsafe mode keeps the primary until one more member fails.',
   'cause.dependency-down': 'Without its store, the leader cannot renew its lock and nobody can take over.',
   'advice.dependency-down': 'Restore that cluster first; this one then recovers by itself.',
-  'notice.canaries-set-aside': 'The settings of the canaries could not be read and were set aside as {file}. Switch them on again.',
-  'notice.dependencies-set-aside': 'The dependencies between clusters could not be read and were set aside as {file}. Set them again.',
+  'notice.canaries-set-aside':
+    'The settings of the canaries could not be read and were set aside as {file}. Switch them on again.',
+  'notice.dependencies-set-aside':
+    'The dependencies between clusters could not be read and were set aside as {file}. Set them again.',
 } satisfies Readonly<Record<keyof typeof CLAIM_SENTENCES, string>>

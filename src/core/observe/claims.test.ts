@@ -1,80 +1,185 @@
 import { describe, expect, test } from 'vitest'
-import { unknown, type DependencyStatus, type GroupObservation, type Ineligibility, type NodeObservation, type Reachability } from '../observation'
+import {
+  unknown,
+  type DependencyStatus,
+  type GroupObservation,
+  type Ineligibility,
+  type NodeObservation,
+  type Reachability,
+} from '../observation'
 import { answered, expecting, leader, link, momentOf, NOW, peer, silent } from './cluster.fixture'
 import { broker, BROKERS, queueWord } from './groups.fixture'
 import { DEFAULT_THRESHOLDS, derive, say, type Thresholds } from './index'
 
 const RULES = {
-  'e.full': { severity: 'critical', limit: null }, 'e.doubt': { severity: 'warning', limit: null }, 'e.some': { severity: 'critical', limit: null, stopsSomeWrites: true },
-  'e.alarm': { severity: 'critical', limit: null, stopsWrites: true }, 'e.lag': { severity: 'warning', limit: { value: 1, unit: 'bytes' } }, 'e.mirror': { severity: 'info', limit: null, isLayout: true },
+  'e.full': { severity: 'critical', limit: null },
+  'e.doubt': { severity: 'warning', limit: null },
+  'e.some': { severity: 'critical', limit: null, stopsSomeWrites: true },
+  'e.alarm': { severity: 'critical', limit: null, stopsWrites: true },
+  'e.lag': { severity: 'warning', limit: { value: 1, unit: 'bytes' } },
+  'e.mirror': { severity: 'info', limit: null, isLayout: true },
 } as const
-const WORDS = { 'issue.e.full': '{name} is full.', 'rule.e.full': 'Full', 'issue.e.doubt': '{name} cannot save.', 'issue.e.some': 'A database is read-only.', 'issue.e.alarm': 'Alarm.', 'issue.e.lag': '{name} lags.', 'issue.e.mirror': 'It is a mirror.' }
+const WORDS = {
+  'issue.e.full': '{name} is full.',
+  'rule.e.full': 'Full',
+  'issue.e.doubt': '{name} cannot save.',
+  'issue.e.some': 'A database is read-only.',
+  'issue.e.alarm': 'Alarm.',
+  'issue.e.lag': '{name} lags.',
+  'issue.e.mirror': 'It is a mirror.',
+}
 const DIRECT = { endpoint: 'host:1', path: 'direct' } as const
 
-function member(id: string, follows: string | null, more: Partial<GroupObservation> = {}, own: Partial<NodeObservation> = {}): NodeObservation {
-  const said = answered(id, { rule: 'primary', role: follows === id ? 'primary' : 'standby', leader: follows, fence: { kind: 'pg-timeline', value: 2n } })
-  return { ...said, source: DIRECT, groups: said.groups.map((group) => ({ ...group, members: unknown('not-reported'), ...more })), ...own }
+function member(
+  id: string,
+  follows: string | null,
+  more: Partial<GroupObservation> = {},
+  own: Partial<NodeObservation> = {},
+): NodeObservation {
+  const said = answered(id, {
+    rule: 'primary',
+    role: follows === id ? 'primary' : 'standby',
+    leader: follows,
+    fence: { kind: 'pg-timeline', value: 2n },
+  })
+  return {
+    ...said,
+    source: DIRECT,
+    groups: said.groups.map((group) => ({ ...group, members: unknown('not-reported'), ...more })),
+    ...own,
+  }
 }
-const away = (id: string, reachability: Exclude<Reachability, 'ok'>, own: Partial<NodeObservation> = {}): NodeObservation => ({ ...silent(id, reachability), source: DIRECT, ...own })
-const trio = (more: Partial<GroupObservation> = {}, own: Partial<NodeObservation> = {}) => [member('n1', 'n1', more, own), member('n2', 'n1'), member('n3', 'n1')]
+const away = (
+  id: string,
+  reachability: Exclude<Reachability, 'ok'>,
+  own: Partial<NodeObservation> = {},
+): NodeObservation => ({ ...silent(id, reachability), source: DIRECT, ...own })
+const trio = (more: Partial<GroupObservation> = {}, own: Partial<NodeObservation> = {}) => [
+  member('n1', 'n1', more, own),
+  member('n2', 'n1'),
+  member('n3', 'n1'),
+]
 
 function seen(observations: readonly NodeObservation[], more: Partial<Thresholds> = {}) {
-  const { state, writes, need, sentence, issues, margin, lag, isReadOnly } = derive(momentOf(observations, expecting(observations.map(({ nodeId }) => nodeId))), NOW, { ...DEFAULT_THRESHOLDS, engineRules: RULES, ...more })
-  return { state, writes, need, text: say(sentence, WORDS), codes: issues.map(({ code, severity }) => `${code}${severity === 'critical' ? '!' : ''}`), canLose: margin.canLose, lag, isReadOnly }
+  const { state, writes, need, sentence, issues, margin, lag, isReadOnly } = derive(
+    momentOf(observations, expecting(observations.map(({ nodeId }) => nodeId))),
+    NOW,
+    { ...DEFAULT_THRESHOLDS, engineRules: RULES, ...more },
+  )
+  return {
+    state,
+    writes,
+    need,
+    text: say(sentence, WORDS),
+    codes: issues.map(({ code, severity }) => `${code}${severity === 'critical' ? '!' : ''}`),
+    canLose: margin.canLose,
+    lag,
+    isReadOnly,
+  }
 }
 
 describe('writes', () => {
   const full = [{ writesRefused: 'e.full' }, { readings: [{ rule: 'e.full' }] }] as const
 
   test('a leader that refuses them stops them, and the state keeps its meaning', () => {
-    expect(seen(trio(...full))).toMatchObject({ state: 'quorate', writes: 'refused', need: 'needs-you', codes: ['e.full!'], text: 'Writes have stopped. n1 leads (timeline 2). n1 is full.' })
+    expect(seen(trio(...full))).toMatchObject({
+      state: 'quorate',
+      writes: 'refused',
+      need: 'needs-you',
+      codes: ['e.full!'],
+      text: 'Writes have stopped. n1 leads (timeline 2). n1 is full.',
+    })
   })
 
   test('switching the rule off changes the alert and not the claim', () => {
-    expect(seen(trio(...full), { engineRules: {} })).toMatchObject({ writes: 'refused', codes: [], text: 'Writes have stopped. n1 leads (timeline 2). Full.' })
+    expect(seen(trio(...full), { engineRules: {} })).toMatchObject({
+      writes: 'refused',
+      codes: [],
+      text: 'Writes have stopped. n1 leads (timeline 2). Full.',
+    })
   })
 
   test('a doubt makes no promise, until the canary ends it', () => {
     const readings = [{ rule: 'e.doubt' } as const]
-    expect(seen(trio({ writesInDoubt: 'e.doubt' }, { readings }))).toMatchObject({ writes: 'unknown', text: 'Writes may be refused. n1 leads (timeline 2). n1 cannot save. 2 standbys follow; can lose 2.' })
-    const confirmed = (atMs: number) => seen(trio({ writesInDoubt: 'e.doubt' }, { readings, canary: { outcome: 'confirmed', atMs, latencyMs: 4 } }))
-    expect(confirmed(NOW - 2_000)).toMatchObject({ writes: 'accepted', text: expect.stringMatching(/^Writes go on\..* confirmed 2 s ago, in 4 ms\.$/) as string })
+    expect(seen(trio({ writesInDoubt: 'e.doubt' }, { readings }))).toMatchObject({
+      writes: 'unknown',
+      text: 'Writes may be refused. n1 leads (timeline 2). n1 cannot save. 2 standbys follow; can lose 2.',
+    })
+    const confirmed = (atMs: number) =>
+      seen(trio({ writesInDoubt: 'e.doubt' }, { readings, canary: { outcome: 'confirmed', atMs, latencyMs: 4 } }))
+    expect(confirmed(NOW - 2_000)).toMatchObject({
+      writes: 'accepted',
+      text: expect.stringMatching(/^Writes go on\..* confirmed 2 s ago, in 4 ms\.$/) as string,
+    })
     expect(confirmed(NOW - 60_000).writes).toBe('unknown')
   })
 
   test.each([
-    [{ outcome: 'refused', atMs: NOW, error: 'READONLY' }, 'refused', 'canary-refused!'], [{ outcome: 'blocked', atMs: NOW - 5_000 }, 'refused', 'canary-refused!'],
+    [{ outcome: 'refused', atMs: NOW, error: 'READONLY' }, 'refused', 'canary-refused!'],
+    [{ outcome: 'blocked', atMs: NOW - 5_000 }, 'refused', 'canary-refused!'],
     [{ outcome: 'failed', atMs: NOW, error: 'NOPERM' }, 'accepted', 'canary-failed'],
-  ] as const)('a canary that is %o', (canary, writes, code) => expect(seen(trio({}, { canary }))).toMatchObject({ writes, codes: [code] }))
+  ] as const)('a canary that is %o', (canary, writes, code) =>
+    expect(seen(trio({}, { canary }))).toMatchObject({ writes, codes: [code] }),
+  )
 
   test('the canary adds no alert to a reason that the engine gives', () => {
-    expect(seen(trio(full[0], { ...full[1], canary: { outcome: 'refused', atMs: NOW, error: 'OOM' } })).codes).toEqual(['e.full!'])
+    expect(seen(trio(full[0], { ...full[1], canary: { outcome: 'refused', atMs: NOW, error: 'OOM' } })).codes).toEqual([
+      'e.full!',
+    ])
   })
 
   test('a former primary that refuses them is no split brain', () => {
-    const { text, codes } = seen([member('n1', 'n1', { ...full[0], fence: { kind: 'pg-timeline', value: 1n } }, full[1]), member('n2', 'n2'), member('n3', 'n2')])
+    const { text, codes } = seen([
+      member('n1', 'n1', { ...full[0], fence: { kind: 'pg-timeline', value: 1n } }, full[1]),
+      member('n2', 'n2'),
+      member('n3', 'n2'),
+    ])
     expect([text.slice(0, 22), codes]).toEqual(['Writes go on. n2 leads', ['standby-astray', 'e.full']])
   })
 
   test('some are refused: by a rule, or by some groups', () => {
-    expect(seen(trio({}, { readings: [{ rule: 'e.some' }] }))).toMatchObject({ writes: 'partial', text: expect.stringMatching(/^Some writes are refused\. n1 leads .* A database is read-only\./) as string })
-    const queues = BROKERS.map((id) => ({ ...broker(id, [0, 1, 2].map((at) => ({ ...queueWord(id, at), ...(at === 1 && full[0]) }))), ...(id === 'mq2' && full[1]) }))
-    expect(seen(queues)).toMatchObject({ state: 'quorate', writes: 'partial', need: 'needs-you', text: 'Writes go on for 2 of 3 queues. 1 of 3 queues takes no writes (q1). mq2 is full.' })
+    expect(seen(trio({}, { readings: [{ rule: 'e.some' }] }))).toMatchObject({
+      writes: 'partial',
+      text: expect.stringMatching(/^Some writes are refused\. n1 leads .* A database is read-only\./) as string,
+    })
+    const queues = BROKERS.map((id) => ({
+      ...broker(
+        id,
+        [0, 1, 2].map((at) => ({ ...queueWord(id, at), ...(at === 1 && full[0]) })),
+      ),
+      ...(id === 'mq2' && full[1]),
+    }))
+    expect(seen(queues)).toMatchObject({
+      state: 'quorate',
+      writes: 'partial',
+      need: 'needs-you',
+      text: 'Writes go on for 2 of 3 queues. 1 of 3 queues takes no writes (q1). mq2 is full.',
+    })
   })
 
   test("the engine's reason for having no leader is the cause", () => {
-    const voters = ['n1', 'n2', 'n3'].map((id) => ({ ...answered(id, { leader: null }), readings: [{ rule: 'e.alarm', about: null } as const] }))
+    const voters = ['n1', 'n2', 'n3'].map((id) => ({
+      ...answered(id, { leader: null }),
+      readings: [{ rule: 'e.alarm', about: null } as const],
+    }))
     expect(seen(voters)).toMatchObject({ writes: 'refused', codes: ['e.alarm!'], text: 'Writes have stopped. Alarm.' })
   })
 
   test('a full queue does not hide that another has no leader', () => {
-    const queues = BROKERS.map((id) => ({ ...broker(id, [{ ...queueWord(id, 0), ...full[0] }, queueWord(id, 1, { leaderId: null })]), ...(id === 'mq1' && full[1]) }))
+    const queues = BROKERS.map((id) => ({
+      ...broker(id, [{ ...queueWord(id, 0), ...full[0] }, queueWord(id, 1, { leaderId: null })]),
+      ...(id === 'mq1' && full[1]),
+    }))
     expect(seen(queues).codes).toEqual(['no-leader!', 'e.full!'])
   })
 
   test('a cluster that is read-only by design is well', () => {
     expect(seen(trio({ writesRefused: 'e.mirror' }, { readings: [{ rule: 'e.mirror' }] }))).toMatchObject({
-      writes: 'refused', isReadOnly: true, need: 'well', codes: [], text: 'Read-only by design. n1 leads (timeline 2). 2 standbys follow; can lose 2. It is a mirror.',
+      writes: 'refused',
+      isReadOnly: true,
+      need: 'well',
+      codes: [],
+      text: 'Read-only by design. n1 leads (timeline 2). 2 standbys follow; can lose 2. It is a mirror.',
     })
   })
 
@@ -85,46 +190,77 @@ describe('writes', () => {
 })
 
 describe('the margin', () => {
-  const barred = (reason: Ineligibility['reason'], ...ids: string[]) => trio({ ineligible: ids.map((memberId) => ({ memberId, reason, setting: 'x' })) })
+  const barred = (reason: Ineligibility['reason'], ...ids: string[]) =>
+    trio({ ineligible: ids.map((memberId) => ({ memberId, reason, setting: 'x' })) })
 
   test('leaves out a member that is not meant to take over, and stays well', () => {
     expect(seen(barred('priority', 'n3'))).toMatchObject({
-      state: 'quorate', need: 'well', codes: [], canLose: 1, text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow; can lose 1. n3 cannot take over: excluded by priority (x).',
+      state: 'quorate',
+      need: 'well',
+      codes: [],
+      canLose: 1,
+      text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow; can lose 1. n3 cannot take over: excluded by priority (x).',
     })
   })
 
   test('is unknown if the only standbys cannot be asked', () => {
-    expect([seen([member('n1', 'n1', { peers: [peer('x', 0)] })]).canLose, seen([member('n1', 'n1')]).canLose]).toEqual([null, 0])
+    expect([seen([member('n1', 'n1', { peers: [peer('x', 0)] })]).canLose, seen([member('n1', 'n1')]).canLose]).toEqual(
+      [null, 0],
+    )
   })
 
   test('is at risk if a fault bars the members', () => {
     expect(seen(barred('lag', 'n2', 'n3'))).toMatchObject({
-      state: 'at-risk', need: 'needs-you', codes: ['cannot-take-over', 'cannot-take-over'], canLose: 0,
+      state: 'at-risk',
+      need: 'needs-you',
+      codes: ['cannot-take-over', 'cannot-take-over'],
+      canLose: 0,
       text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow, and nobody can take over. n2, n3 cannot take over: too far behind (x).',
     })
   })
 
   test.each([
-    [{ writes: 'accepted', canLose: 0 }, false, 0, 'Losing one member of dcs, which it depends on, stops writes.'], [{ writes: 'accepted', canLose: 1 }, false, 1, 'Can lose 1, limited by dcs'],
-    [{ writes: 'accepted', canLose: 0 }, true, 1, 'failsafe mode keeps the primary'], [{ writes: 'accepted', canLose: 2 }, false, 2, 'can lose 2. It depends on dcs.'],
-    [{ writes: 'unknown', canLose: null }, false, null, 'The margin is not known'], [{ writes: 'refused', canLose: -1 }, true, 0, 'dcs, which this cluster depends on, takes no writes.'],
+    [{ writes: 'accepted', canLose: 0 }, false, 0, 'Losing one member of dcs, which it depends on, stops writes.'],
+    [{ writes: 'accepted', canLose: 1 }, false, 1, 'Can lose 1, limited by dcs'],
+    [{ writes: 'accepted', canLose: 0 }, true, 1, 'failsafe mode keeps the primary'],
+    [{ writes: 'accepted', canLose: 2 }, false, 2, 'can lose 2. It depends on dcs.'],
+    [{ writes: 'unknown', canLose: null }, false, null, 'The margin is not known'],
+    [{ writes: 'refused', canLose: -1 }, true, 0, 'dcs, which this cluster depends on, takes no writes.'],
   ] as const)('with a dependency that is %o, failsafe %s', (status, hasFailsafe, canLose, text) => {
     const dependency: DependencyStatus = { clusterId: 'c2', name: 'dcs', ...status }
-    expect(seen(trio(hasFailsafe ? { hasFailsafe } : {}).map((each) => ({ ...each, dependency })))).toMatchObject({ canLose, text: expect.stringContaining(text) as string })
+    expect(seen(trio(hasFailsafe ? { hasFailsafe } : {}).map((each) => ({ ...each, dependency })))).toMatchObject({
+      canLose,
+      text: expect.stringContaining(text) as string,
+    })
   })
 })
 
 test('a cluster needs attention if the one that limits its margin is worse than built, or unseen', () => {
-  const needWith = (more: Partial<DependencyStatus>) => seen(trio().map((each) => ({ ...each, dependency: { clusterId: 'c2', name: 'dcs', writes: 'accepted', canLose: 0, ...more } }))).need
-  expect([{}, { isAtRisk: true } as const, { isAtRisk: true, canLose: 1 } as const, { canLose: null }].map(needWith)).toEqual(['well', 'needs-you', 'watch', 'watch'])
+  const needWith = (more: Partial<DependencyStatus>) =>
+    seen(
+      trio().map((each) => ({
+        ...each,
+        dependency: { clusterId: 'c2', name: 'dcs', writes: 'accepted', canLose: 0, ...more },
+      })),
+    ).need
+  expect(
+    [{}, { isAtRisk: true } as const, { isAtRisk: true, canLose: 1 } as const, { canLose: null }].map(needWith),
+  ).toEqual(['well', 'needs-you', 'watch', 'watch'])
 })
 
 describe('blindness is no outage', () => {
   test.each([
-    [{ reachability: 'auth-failed', lacksSecret: true }, 'enter it again'], [{ reachability: 'tunnel-down', unreachedHost: 'jump1' }, 'Quorate cannot reach jump1'],
-    [{ reachability: 'timeout' }, 'Quorate cannot reach n1, n2, n3.'], [{ reachability: 'refused', isUnidentified: true }, 'give the address of another member'],
+    [{ reachability: 'auth-failed', lacksSecret: true }, 'enter it again'],
+    [{ reachability: 'tunnel-down', unreachedHost: 'jump1' }, 'Quorate cannot reach jump1'],
+    [{ reachability: 'timeout' }, 'Quorate cannot reach n1, n2, n3.'],
+    [{ reachability: 'refused', isUnidentified: true }, 'give the address of another member'],
   ] as const)('a whole cluster that is %o is one critical alert', (why, text) => {
-    expect(seen(['n1', 'n2', 'n3'].map((id) => away(id, why.reachability, why)))).toMatchObject({ state: 'unknown', writes: 'unknown', codes: ['not-observed!'], text: expect.stringContaining(text) as string })
+    expect(seen(['n1', 'n2', 'n3'].map((id) => away(id, why.reachability, why)))).toMatchObject({
+      state: 'unknown',
+      writes: 'unknown',
+      codes: ['not-observed!'],
+      text: expect.stringContaining(text) as string,
+    })
   })
 
   test('known members that refuse connections are an outage', () => {
@@ -132,46 +268,75 @@ describe('blindness is no outage', () => {
   })
 
   test('a silent primary is down only once the others miss it too', () => {
-    expect(seen([away('n1', 'timeout'), member('n2', 'n1'), member('n3', 'n1')])).toMatchObject({ writes: 'unknown', codes: ['not-observed'] })
-    expect(seen([away('n1', 'timeout'), member('n2', 'n1', {}, { peerStatus: { n1: 'down' } }), member('n3', 'n1', {}, { peerStatus: { n1: 'up' } })])).toMatchObject({ writes: 'refused', codes: ['node-failed', 'no-leader!'] })
+    expect(seen([away('n1', 'timeout'), member('n2', 'n1'), member('n3', 'n1')])).toMatchObject({
+      writes: 'unknown',
+      codes: ['not-observed'],
+    })
+    expect(
+      seen([
+        away('n1', 'timeout'),
+        member('n2', 'n1', {}, { peerStatus: { n1: 'down' } }),
+        member('n3', 'n1', {}, { peerStatus: { n1: 'up' } }),
+      ]),
+    ).toMatchObject({ writes: 'refused', codes: ['node-failed', 'no-leader!'] })
   })
 
   test('a standby that its primary still hears leaves the margin unknown, not 0', () => {
     expect(seen([member('n1', 'n1', {}, { peerStatus: { n2: 'up' } }), away('n2', 'timeout')])).toMatchObject({
-      writes: 'accepted', need: 'watch', canLose: null, codes: ['not-observed'], text: 'Writes go on. n1 leads (timeline 2). Quorate cannot reach n2. It is not known how many it can lose.',
+      writes: 'accepted',
+      need: 'watch',
+      canLose: null,
+      codes: ['not-observed'],
+      text: 'Writes go on. n1 leads (timeline 2). Quorate cannot reach n2. It is not known how many it can lose.',
     })
   })
 
   test('a follower that still has a leader speaks for the voters that the console misses', () => {
     expect(seen([answered('n1'), away('n2', 'timeout'), away('n3', 'timeout')]).writes).toBe('unknown')
-    expect(seen([answered('n1', { leader: null }), away('n2', 'timeout'), away('n3', 'timeout')]).writes).toBe('refused')
+    expect(seen([answered('n1', { leader: null }), away('n2', 'timeout'), away('n3', 'timeout')]).writes).toBe(
+      'refused',
+    )
   })
 
   test('behind a lost tunnel, the links of the others tell whether a member is down', () => {
-    const codesWith = (isUp: boolean) => seen([leader('n2', { links: [link('n3', isUp)] }), answered('n1'), silent('n3', 'tunnel-down')]).codes
+    const codesWith = (isUp: boolean) =>
+      seen([leader('n2', { links: [link('n3', isUp)] }), answered('n1'), silent('n3', 'tunnel-down')]).codes
     expect([codesWith(true), codesWith(false)]).toEqual([['not-observed'], ['node-failed']])
   })
 })
 
 describe('intended layouts', () => {
-  const following = (id: string, ...sources: string[]) => member(id, id, { sources, fence: { kind: 'writer', value: 1n } })
+  const following = (id: string, ...sources: string[]) =>
+    member(id, id, { sources, fence: { kind: 'writer', value: 1n } })
 
   test('primaries that follow each other lag in both directions, and are split once one direction stops', () => {
     const both = seen([following('n1', 'n2'), following('n2', 'n1')])
-    expect(both).toMatchObject({ state: 'quorate', codes: [], text: 'Writes go on. n1, n2 take writes and follow each other. Can lose 1.' })
+    expect(both).toMatchObject({
+      state: 'quorate',
+      codes: [],
+      text: 'Writes go on. n1, n2 take writes and follow each other. Can lose 1.',
+    })
     expect(both.lag.map(({ by, nodeId }) => `${by}>${nodeId}`)).toEqual(['n1>n2', 'n2>n1'])
     expect(seen([following('n1', 'n3'), following('n2', 'n1'), following('n3', 'n2')]).codes).toEqual([])
     expect(seen([following('n1', 'n2'), following('n2')]).codes).toEqual(['two-primaries!'])
   })
 
   test('two sources of one replica are no split brain, and neither can take over from the other', () => {
-    expect(seen([following('n1'), following('n2'), member('n3', 'n1', { sources: ['n1', 'n2'] })])).toMatchObject({ state: 'quorate', codes: [], canLose: 1 })
+    expect(seen([following('n1'), following('n2'), member('n3', 'n1', { sources: ['n1', 'n2'] })])).toMatchObject({
+      state: 'quorate',
+      codes: [],
+      canLose: 1,
+    })
   })
 
   test('archivers, subscribers and archive-fed standbys are named', () => {
-    const peers = [{ ...peer('a', 0), name: 'barman', isArchiver: true }, { ...peer('b', 0), name: 'reports', isSubscriber: true }] as const
+    const peers = [
+      { ...peer('a', 0), name: 'barman', isArchiver: true },
+      { ...peer('b', 0), name: 'reports', isSubscriber: true },
+    ] as const
     expect(seen([member('n1', 'n1', { peers }), member('n2', null, { isFedFromArchive: true })])).toMatchObject({
-      state: 'quorate', text: 'Writes go on. n1 leads (timeline 2). 1 standby follows; can lose 1. n2 is fed from the archive. barman archives the log. reports is a logical subscriber.',
+      state: 'quorate',
+      text: 'Writes go on. n1 leads (timeline 2). 1 standby follows; can lose 1. n2 is fed from the archive. barman archives the log. reports is a logical subscriber.',
     })
   })
 })

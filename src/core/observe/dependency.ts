@@ -23,10 +23,17 @@ export function dependencyLimit(survey: Survey): MarginLimit | null {
   if (dependency === undefined) return null
   const { name, writes } = dependency
   if (writes === 'refused') return { canLose: 0, sentences: [] }
-  if (dependency.canLose === null) return { canLose: null, sentences: [sentence('margin.dependency.unknown', { name })] }
+  if (dependency.canLose === null)
+    return { canLose: null, sentences: [sentence('margin.dependency.unknown', { name })] }
   const isFailsafe = hasFailsafe(survey)
   const canLose = Math.max(0, dependency.canLose) + Number(isFailsafe)
-  return { canLose, isAtRisk: dependency.isAtRisk === true, sentences: [sentence(`margin.dependency.${isFailsafe ? 'failsafe' : canLose === 0 ? 'none' : 'more'}`, { name, canLose })] }
+  return {
+    canLose,
+    isAtRisk: dependency.isAtRisk === true,
+    sentences: [
+      sentence(`margin.dependency.${isFailsafe ? 'failsafe' : canLose === 0 ? 'none' : 'more'}`, { name, canLose }),
+    ],
+  }
 }
 
 export function dependencyInWords(survey: Survey): Sentence[] {
@@ -38,8 +45,16 @@ export function dependencyDown({ survey }: { readonly survey: Survey }): HealthI
   const dependency = dependencyIn(survey)
   if (dependency?.writes !== 'refused') return []
   const isFailsafe = hasFailsafe(survey)
-  return [{
-    key: 'dependency-down', code: 'dependency-down', severity: isFailsafe ? 'warning' : 'critical', clusterId: survey.moment.clusterId, by: [CONSOLE],
-    sentence: sentence(`issue.dependency-down.${isFailsafe ? 'failsafe' : 'plain'}`, { name: dependency.name }), cause: 'cause.dependency-down', advice: 'advice.dependency-down',
-  }]
+  return [
+    {
+      key: 'dependency-down',
+      code: 'dependency-down',
+      severity: isFailsafe ? 'warning' : 'critical',
+      clusterId: survey.moment.clusterId,
+      by: [CONSOLE],
+      sentence: sentence(`issue.dependency-down.${isFailsafe ? 'failsafe' : 'plain'}`, { name: dependency.name }),
+      cause: 'cause.dependency-down',
+      advice: 'advice.dependency-down',
+    },
+  ]
 }

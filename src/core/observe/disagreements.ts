@@ -15,11 +15,14 @@ function tell(views: Views, value: string, nodeId: string): void {
 const asDisagreement = (about: Disagreement['about'], views: Views): Disagreement[] =>
   views.size < 2 ? [] : [{ about, views: [...views].map(([value, nodeIds]) => ({ value, nodeIds })) }]
 
-/** Two members that lead, or are named as leader, in one and the same fence: what every consensus protocol rules out. */
+/**
+ * Two members that lead, or are named as leader, in one and the same fence: what every consensus protocol rules out.
+ */
 function leadersInOneReign(survey: Survey): Disagreement[] {
   const reigns = new Map<string, Views>()
   for (const { id, group } of survey.voices) {
-    if (group === null || isUnknown(group.fence) || !isOrdered(group.fence) || typeof group.leaderId !== 'string') continue
+    if (group === null || isUnknown(group.fence) || !isOrdered(group.fence) || typeof group.leaderId !== 'string')
+      continue
     const reign = fenceText(group.fence)
     const views: Views = reigns.get(reign) ?? new Map<string, string[]>()
     tell(views, nameOf(survey, group.leaderId), id)
@@ -38,7 +41,10 @@ export function disagreementsOf(survey: Survey): Disagreement[] {
     if (group === null) continue
     const word = leaderText(survey, group)
     // Co-primaries and their standbys name different sources, and agree all the same.
-    const isInStep = survey.rule === 'primary' && survey.voices.some((voice) => voice.group?.sources !== undefined) && survey.reign?.agreeing.has(id) === true
+    const isInStep =
+      survey.rule === 'primary' &&
+      survey.voices.some((voice) => voice.group?.sources !== undefined) &&
+      survey.reign?.agreeing.has(id) === true
     if (!isUnknown(word)) tell(leader, isInStep ? nameOf(survey, survey.reign?.leaderId ?? id) : word, id)
     const list = membersText(survey, group)
     if (!isUnknown(list)) tell(members, list, id)

@@ -1,6 +1,6 @@
 /**
- * What came before a moment, as far as a derivation needs it: when each member last answered, when a quorum was last seen,
- * and the latest lag readings. Built from a list of moments or kept up to date moment by moment.
+ * What came before a moment, as far as a derivation needs it: when each member last answered, when a quorum was last
+ * seen, and the latest lag readings. Built from a list of moments or kept up to date moment by moment.
  */
 import type { ClusterMoment, Measured } from '../observation'
 import { isUnknown } from '../observation'
@@ -38,7 +38,10 @@ export interface Earlier extends KnownData, Beginnings {
   readonly vitals: EarlierVitals
   /** Which group all this is about; '' while no group is known. */
   readonly groupId: string
-  /** The last moment of a cluster of several groups; null for a cluster of one. The rest of this record then speaks of members and links only. */
+  /**
+   * The last moment of a cluster of several groups; null for a cluster of one. The rest of this record then speaks of
+   * members and links only.
+   */
   readonly census: Census | null
   /** What came before in the worst groups. Of the others, the census tells one moment. */
   readonly groups: ReadonlyMap<string, Earlier>
@@ -47,11 +50,29 @@ export interface Earlier extends KnownData, Beginnings {
 export const linkKey = (fromId: string, toId: string): string => `${fromId}>${toId}`
 
 export const NOTHING_EARLIER: Earlier = {
-  answeredAtMs: new Map(), linked: new Set(), quorumAtMs: null, lastSeen: null, strainedSinceMs: null, everLed: false, lag: new Map(), words: new Map(), lost: new Map(),
-  watchedAtMs: null, reigns: new Map(), outage: null, groupId: '', census: null, groups: new Map(), vitals: NO_EARLIER_VITALS,
+  answeredAtMs: new Map(),
+  linked: new Set(),
+  quorumAtMs: null,
+  lastSeen: null,
+  strainedSinceMs: null,
+  everLed: false,
+  lag: new Map(),
+  words: new Map(),
+  lost: new Map(),
+  watchedAtMs: null,
+  reigns: new Map(),
+  outage: null,
+  groupId: '',
+  census: null,
+  groups: new Map(),
+  vitals: NO_EARLIER_VITALS,
 }
 
-function extendLag(known: Earlier['lag'], moment: ClusterMoment, readings: readonly { nodeId: string; atMs: number; value: number | null }[]): Earlier['lag'] {
+function extendLag(
+  known: Earlier['lag'],
+  moment: ClusterMoment,
+  readings: readonly { nodeId: string; atMs: number; value: number | null }[],
+): Earlier['lag'] {
   const lag = new Map(known)
   for (const { nodeId, atMs, value } of readings) {
     if (value === null) continue
@@ -65,7 +86,9 @@ function extendLag(known: Earlier['lag'], moment: ClusterMoment, readings: reado
 
 /** The same set while nothing new is up: it is kept for every moment. */
 function extendLinked(known: Earlier['linked'], moment: ClusterMoment): Earlier['linked'] {
-  const fresh = moment.observations.flatMap(({ nodeId, links }) => links.filter(({ connected }) => connected === true).map(({ peerId }) => linkKey(nodeId, peerId)))
+  const fresh = moment.observations.flatMap(({ nodeId, links }) =>
+    links.filter(({ connected }) => connected === true).map(({ peerId }) => linkKey(nodeId, peerId)),
+  )
   return fresh.every((key) => known.has(key)) ? known : new Set([...known, ...fresh])
 }
 
@@ -87,8 +110,16 @@ export function earlierOf(earlier: Earlier, groupId: string): Earlier {
 export function earlierOfRow(earlier: Earlier, { groupId, everLed, known }: GroupRow, thresholds: Thresholds): Earlier {
   const { census, answeredAtMs } = earlier
   const was = earlier.groups.has(groupId) ? undefined : census?.table.rows.get(groupId)
-  const own = census && was ? rememberGroup(NOTHING_EARLIER, partOf(census.moment, was), thresholds) : earlierOf(earlier, groupId)
-  return { ...own, ...known, everLed: own.everLed || everLed, answeredAtMs, census: null, groups: NOTHING_EARLIER.groups }
+  const own =
+    census && was ? rememberGroup(NOTHING_EARLIER, partOf(census.moment, was), thresholds) : earlierOf(earlier, groupId)
+  return {
+    ...own,
+    ...known,
+    everLed: own.everLed || everLed,
+    answeredAtMs,
+    census: null,
+    groups: NOTHING_EARLIER.groups,
+  }
 }
 
 /** Adds one more moment of one group. */
@@ -97,17 +128,31 @@ export function rememberGroup(earlier: Earlier, moment: ClusterMoment, threshold
   const survey = surveyOf(moment, moment.atMs, thresholds, known.lost)
   const state = stateOf(survey, earlier)
   const readings = lagReadings(survey)
-  const isSlow = ({ rttMs }: { readonly rttMs: Measured<number> }): boolean => !isUnknown(rttMs) && rttMs > thresholds.highLatencyMs
-  const isStrained = readings.some(({ entries }) => !isUnknown(entries) && entries > thresholds.lagEntries) || moment.observations.some((each) => isSlow(each) || each.links.some(isSlow) || brokenRules(each, thresholds).some(([, { limit }]) => limit !== null))
+  const isSlow = ({ rttMs }: { readonly rttMs: Measured<number> }): boolean =>
+    !isUnknown(rttMs) && rttMs > thresholds.highLatencyMs
+  const isStrained =
+    readings.some(({ entries }) => !isUnknown(entries) && entries > thresholds.lagEntries) ||
+    moment.observations.some(
+      (each) =>
+        isSlow(each) ||
+        each.links.some(isSlow) ||
+        brokenRules(each, thresholds).some(([, { limit }]) => limit !== null),
+    )
   return {
-    ...earlier, ...known,
-    answeredAtMs: withAnswers(earlier.answeredAtMs, moment), linked: extendLinked(earlier.linked, moment),
+    ...earlier,
+    ...known,
+    answeredAtMs: withAnswers(earlier.answeredAtMs, moment),
+    linked: extendLinked(earlier.linked, moment),
     quorumAtMs: survey.quorum ? moment.atMs : earlier.quorumAtMs,
     ...beginningsOf(survey, state, earlier),
     lastSeen: state === 'quorate' || state === 'at-risk' || state === 'no-quorum' ? state : earlier.lastSeen,
     strainedSinceMs: isStrained ? (earlier.strainedSinceMs ?? moment.atMs) : null,
     everLed: earlier.everLed || hasBeenLed(moment),
     vitals: rememberVitals(earlier.vitals, survey),
-    lag: extendLag(earlier.lag, moment, readings.map(({ voice, atMs, distance }) => ({ nodeId: voice.id, atMs, value: distance }))),
+    lag: extendLag(
+      earlier.lag,
+      moment,
+      readings.map(({ voice, atMs, distance }) => ({ nodeId: voice.id, atMs, value: distance })),
+    ),
   }
 }

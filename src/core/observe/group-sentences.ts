@@ -42,10 +42,12 @@ export const GROUPS_IN_ENGLISH = {
   'groups.writes-for': 'Writes go on for {going} of {total} {nounsKey}.',
   'groups.whole': 'Each of {total} {nounsKey} can lose {canLose}.',
   'groups.only': '{kindKey} {group} can lose {canLose}.',
-  'groups.stopped': '{count} of {total} {nounsKey} takes no writes ({groups}). | {count} of {total} {nounsKey} take no writes ({groups}).',
+  'groups.stopped':
+    '{count} of {total} {nounsKey} takes no writes ({groups}). | {count} of {total} {nounsKey} take no writes ({groups}).',
   'groups.edge': '{count} of {total} {nounsKey} cannot lose another member.',
   'groups.small': '{count} of {total} {nounsKey} cannot lose a member, as built.',
-  'groups.reduced': '{count} of {total} {nounsKey} lacks a member, and can lose {canLose} more. | {count} of {total} {nounsKey} lack a member, and can lose {canLose} more.',
+  'groups.reduced':
+    '{count} of {total} {nounsKey} lacks a member, and can lose {canLose} more. | {count} of {total} {nounsKey} lack a member, and can lose {canLose} more.',
   'groups.unknown': 'The state of {count} of {total} {nounsKey} is not known.',
   'groups.one.stopped': '{kindKey} {group} takes no writes.',
   'groups.one.edge': '{kindKey} {group} cannot lose another member.',
@@ -53,8 +55,10 @@ export const GROUPS_IN_ENGLISH = {
   'groups.one.reduced': '{kindKey} {group} lacks a member, and can lose {canLose} more.',
   'groups.one.unknown': '{kindKey} {group} is in an unknown state.',
   'groups.watchers.spare': '{agreeing} of {voters} watchers agree; they can lose {canLose}.',
-  'groups.watchers.edge': '{agreeing} of {voters} watchers agrees; losing one more stops failovers. | {agreeing} of {voters} watchers agree; losing one more stops failovers.',
-  'groups.watchers.lost': 'No failover is possible: {agreeing} of {voters} watchers agrees, and it takes {needed}. | No failover is possible: {agreeing} of {voters} watchers agree, and it takes {needed}.',
+  'groups.watchers.edge':
+    '{agreeing} of {voters} watchers agrees; losing one more stops failovers. | {agreeing} of {voters} watchers agree; losing one more stops failovers.',
+  'groups.watchers.lost':
+    'No failover is possible: {agreeing} of {voters} watchers agrees, and it takes {needed}. | No failover is possible: {agreeing} of {voters} watchers agree, and it takes {needed}.',
   'groups.watchers.unknown': 'It is not known whether a failover is possible.',
   'groups.meta.spare': 'The meta group can lose {canLose}.',
   'groups.meta.edge': 'The meta group cannot lose another member.',

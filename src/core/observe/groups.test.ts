@@ -4,8 +4,10 @@ import { answered, expecting, momentOf, NOW, silent, type Told } from './cluster
 import { derive, eventsBetween, recall, say } from './index'
 
 /** One member with its word on each of its groups. */
-const says = (id: string, groups: Readonly<Record<string, Told>>): NodeObservation =>
-  ({ ...answered(id), groups: Object.entries(groups).flatMap(([groupId, told]) => answered(id, { groupId, ...told }).groups) })
+const says = (id: string, groups: Readonly<Record<string, Told>>): NodeObservation => ({
+  ...answered(id),
+  groups: Object.entries(groups).flatMap(([groupId, told]) => answered(id, { groupId, ...told }).groups),
+})
 
 const FIVE = expecting(['n1', 'n2', 'n3', 'n4', 'n5'])
 const ORDERS: Told = { voters: ['n1', 'n2', 'n3'], leader: 'n1' }
@@ -23,8 +25,18 @@ describe('a cluster of several groups', () => {
     expect(say(well.sentence)).toBe('Writes go on. Each of 2 groups can lose 1.')
     expect([well.state, well.issues]).toEqual(['quorate', []])
     const ill = derive(hurt, NOW + 1, undefined, [calm])
-    expect(say(ill.sentence)).toBe('Writes go on for 1 of 2 groups. 1 of 2 groups takes no writes (mail). n4, n5 are down for 1 ms.')
-    expect(ill.groups.map(({ groupId, state, margin, sentence }) => [groupId, state, margin.voters, margin.canLose, say(sentence)])).toEqual([
+    expect(say(ill.sentence)).toBe(
+      'Writes go on for 1 of 2 groups. 1 of 2 groups takes no writes (mail). n4, n5 are down for 1 ms.',
+    )
+    expect(
+      ill.groups.map(({ groupId, state, margin, sentence }) => [
+        groupId,
+        state,
+        margin.voters,
+        margin.canLose,
+        say(sentence),
+      ]),
+    ).toEqual([
       ['mail', 'no-quorum', 3, -2, 'Writes have stopped. 1 of 3 voters answers. n4, n5 are down for 1 ms.'],
       ['orders', 'quorate', 3, 1, 'Writes go on. n1 leads (term 7). 3 of 3 voters agree; can lose 1.'],
     ])
@@ -33,36 +45,63 @@ describe('a cluster of several groups', () => {
   test('tells of each group what is its own, and of members once', () => {
     expect(derive(hurt, NOW + 1, undefined, [calm]).issues.map(({ key, sentence }) => [key, say(sentence)])).toEqual([
       ['quorum-lost@groups', 'Group mail: Quorum lost. 1 of 3 voters answers; 2 are needed. Writes have stopped.'],
-      ['node-failed:n4', 'n4 does not answer: its process is not running.'], ['node-failed:n5', 'n5 does not answer: its process is not running.'],
+      ['node-failed:n4', 'n4 does not answer: its process is not running.'],
+      ['node-failed:n5', 'n5 does not answer: its process is not running.'],
     ])
     expect(eventsBetween(calm, hurt).map(({ sentence }) => say(sentence))).toEqual([
-      'n4 stopped answering: its process is not running.', 'n5 stopped answering: its process is not running.',
-      'Group mail: n4 no longer leads in term 12.', 'Group mail: Quorum lost: 1 of 3 voters answers.',
+      'n4 stopped answering: its process is not running.',
+      'n5 stopped answering: its process is not running.',
+      'Group mail: n4 no longer leads in term 12.',
+      'Group mail: Quorum lost: 1 of 3 voters answers.',
     ])
   })
 
   test('remembers a group of which nobody is left to speak, until its members answer without it', () => {
     const gone = momentOf([n1, n2, says('n3', { orders: ORDERS }), silent('n4'), silent('n5')], FIVE, NOW + 1)
-    expect(derive(gone, NOW + 1, undefined, [calm]).groups.map(({ groupId }) => groupId).sort()).toEqual(['mail', 'orders'])
+    expect(
+      derive(gone, NOW + 1, undefined, [calm])
+        .groups.map(({ groupId }) => groupId)
+        .sort(),
+    ).toEqual(['mail', 'orders'])
     const deleted = momentOf([n1, n2, says('n3', { orders: ORDERS }), says('n4', {}), says('n5', {})], FIVE, NOW + 1)
     expect(derive(deleted, NOW + 1, undefined, recall([calm, gone])).groups).toEqual([])
   })
 
   test('keeps what it knows of its first group when a second one begins', () => {
-    const later = derive(momentOf([silent('n1'), silent('n2'), n3], FIVE, NOW + 5_000), NOW + 5_000, undefined, [momentOf([n1, n2, says('n3', { orders: ORDERS })], FIVE)])
-    expect(later.groups.map(({ groupId, sentence }) => [groupId, sentence.key])).toContainEqual(['orders', 'state.unknown.last-seen'])
+    const later = derive(momentOf([silent('n1'), silent('n2'), n3], FIVE, NOW + 5_000), NOW + 5_000, undefined, [
+      momentOf([n1, n2, says('n3', { orders: ORDERS })], FIVE),
+    ])
+    expect(later.groups.map(({ groupId, sentence }) => [groupId, sentence.key])).toContainEqual([
+      'orders',
+      'state.unknown.last-seen',
+    ])
   })
 })
 
 test.each<[QuorumRule, number, string, number | null]>([
-  ['majority', 3, 'quorate', 2], ['byzantine', 4, 'quorate', 1], ['primary', 1, 'quorate', 4], ['all', 5, 'quorate', 0], [{ read: 2, write: 4 }, 4, 'quorate', 1],
+  ['majority', 3, 'quorate', 2],
+  ['byzantine', 4, 'quorate', 1],
+  ['primary', 1, 'quorate', 4],
+  ['all', 5, 'quorate', 0],
+  [{ read: 2, write: 4 }, 4, 'quorate', 1],
 ])('five members that decide by the rule %j need %i', (rule, needed, state, canLose) => {
   const voters = ['n1', 'n2', 'n3', 'n4', 'n5']
   const leader = typeof rule === 'object' ? null : 'n1'
-  const group = momentOf(voters.map((id) => answered(id, { voters, rule, leader, role: id === leader ? 'leader' : 'replica' })), FIVE)
+  const group = momentOf(
+    voters.map((id) => answered(id, { voters, rule, leader, role: id === leader ? 'leader' : 'replica' })),
+    FIVE,
+  )
   const found = derive(group, NOW)
-  expect([found.margin.needed, found.state, found.margin.canLose, found.issues.map(({ code }) => code)]).toEqual([needed, state, canLose, []])
-  const down = { ...group, observations: group.observations.map((each) => (each.nodeId === 'n1' ? silent('n1', 'ended') : each)) }
+  expect([found.margin.needed, found.state, found.margin.canLose, found.issues.map(({ code }) => code)]).toEqual([
+    needed,
+    state,
+    canLose,
+    [],
+  ])
+  const down = {
+    ...group,
+    observations: group.observations.map((each) => (each.nodeId === 'n1' ? silent('n1', 'ended') : each)),
+  }
   const stops = typeof rule === 'string' && rule !== 'byzantine'
   expect(derive(down, NOW).state).toBe(stops ? 'no-quorum' : 'at-risk')
 })

@@ -21,7 +21,12 @@ function standingOf(group: VotingGroups[number], present: ReadonlySet<string>): 
 export function hierarchicalSpare(groups: VotingGroups, present: ReadonlySet<string>): number {
   const standings = groups.map((group) => standingOf(group, present))
   const cheapest = (isHeld: boolean, count: number): number =>
-    sum(standings.flatMap((each) => (each.isHeld === isHeld ? [each.changes] : [])).sort((a, b) => a - b).slice(0, count))
+    sum(
+      standings
+        .flatMap((each) => (each.isHeld === isHeld ? [each.changes] : []))
+        .sort((a, b) => a - b)
+        .slice(0, count),
+    )
   const spareGroups = standings.filter(({ isHeld }) => isHeld).length - (Math.floor(groups.length / 2) + 1)
   return spareGroups >= 0 ? cheapest(true, spareGroups + 1) - 1 : -cheapest(false, -spareGroups)
 }

@@ -2,24 +2,51 @@ import { expect, it } from 'vitest'
 import { answered, expecting, leader, momentOf, NOW, silent } from './cluster.fixture'
 import { DEFAULT_THRESHOLDS, derive, hostIssuesOf, say, withHostIssues, type HostWord } from './index'
 
-const WELL: HostWord = { name: 'db1', answers: true, diskShare: 0.5, memoryShare: 0.94, cpuShare: 0.94, clock: { aheadMs: 3, uncertaintyMs: 5 } }
+const WELL: HostWord = {
+  name: 'db1',
+  answers: true,
+  diskShare: 0.5,
+  memoryShare: 0.94,
+  cpuShare: 0.94,
+  clock: { aheadMs: 3, uncertaintyMs: 5 },
+}
 
 it.each<[string, Partial<HostWord>, readonly string[]]>([
   ['is well', {}, []],
   ['has not said anything yet', { diskShare: null, clock: null }, []],
-  ['fell silent with a full disk', { answers: false, diskShare: 0.956 }, ['db1 does not answer over SSH.', 'The disk of db1 is 95 % full; the limit is 90 %.']],
-  ['is short of memory and processor time', { memoryShare: 0.97, cpuShare: 1 }, ['db1 uses 97 % of its memory; the limit is 95 %.', 'db1 uses 100 % of its CPU; the limit is 95 %.']],
-  ['has a clock that is behind', { clock: { aheadMs: -2_000, uncertaintyMs: 20 } }, ['The clock of db1 is 2 s behind this one; the limit is 500 ms.']],
+  [
+    'fell silent with a full disk',
+    { answers: false, diskShare: 0.956 },
+    ['db1 does not answer over SSH.', 'The disk of db1 is 95 % full; the limit is 90 %.'],
+  ],
+  [
+    'is short of memory and processor time',
+    { memoryShare: 0.97, cpuShare: 1 },
+    ['db1 uses 97 % of its memory; the limit is 95 %.', 'db1 uses 100 % of its CPU; the limit is 95 %.'],
+  ],
+  [
+    'has a clock that is behind',
+    { clock: { aheadMs: -2_000, uncertaintyMs: 20 } },
+    ['The clock of db1 is 2 s behind this one; the limit is 500 ms.'],
+  ],
   ['is so far away that its clock may be right', { clock: { aheadMs: 2_000, uncertaintyMs: 1_900 } }, []],
 ])('a host that %s', (_what, change, said) => {
-  expect(hostIssuesOf('c1', [{ ...WELL, ...change }], DEFAULT_THRESHOLDS).map(({ sentence }) => say(sentence))).toEqual(said)
+  expect(hostIssuesOf('c1', [{ ...WELL, ...change }], DEFAULT_THRESHOLDS).map(({ sentence }) => say(sentence))).toEqual(
+    said,
+  )
 })
 
 it('a wrong clock is one issue, though member and host both tell of it', () => {
   const expected = expecting(['n1', 'n2', 'n3']).map((each, i) => ({ ...each, host: `db${i + 1}` }))
-  const moment = momentOf([{ ...answered('n1'), vitals: { 'clock-offset-ms': 5_000 } }, leader('n2'), answered('n3')], expected)
+  const moment = momentOf(
+    [{ ...answered('n1'), vitals: { 'clock-offset-ms': 5_000 } }, leader('n2'), answered('n3')],
+    expected,
+  )
   const hosts = ['db1', 'db2'].map((name) => ({ ...WELL, name, clock: { aheadMs: 5_000, uncertaintyMs: 5 } }))
-  expect(withHostIssues(derive(moment, NOW).issues, moment, hosts, DEFAULT_THRESHOLDS).map(({ key }) => key)).toEqual(['clock-offset:n1', 'host-clock:db2'])
+  expect(withHostIssues(derive(moment, NOW).issues, moment, hosts, DEFAULT_THRESHOLDS).map(({ key }) => key)).toEqual([
+    'clock-offset:n1',
+    'host-clock:db2',
+  ])
 })
 
 it.each([
@@ -29,5 +56,7 @@ it.each([
 ])('two silent hosts, while %s', (_what, observations, keys) => {
   const expected = expecting(['n1', 'n2']).map((each, i) => ({ ...each, host: `db${i + 1}` }))
   const hosts = ['db1', 'db2'].map((name) => ({ ...WELL, name, answers: false }))
-  expect(withHostIssues([], momentOf(observations, expected), hosts, DEFAULT_THRESHOLDS).map(({ key }) => key)).toEqual(keys)
+  expect(withHostIssues([], momentOf(observations, expected), hosts, DEFAULT_THRESHOLDS).map(({ key }) => key)).toEqual(
+    keys,
+  )
 })

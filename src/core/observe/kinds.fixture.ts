@@ -11,10 +11,25 @@ export interface Scene {
   readonly atMs?: number
 }
 
-function momentWith(ids: readonly string[], { down = [], cutOff = [], atMs = NOW }: Scene, groupsOf: (id: string) => readonly GroupObservation[]): ClusterMoment {
-  const linksOf = (id: string) => ids.filter((other) => other !== id).map((other) => link(other, !down.includes(other) && cutOff.includes(id) === cutOff.includes(other)))
-  const said = ids.map((id) => (down.includes(id) ? silent(id, 'ended', atMs) : { ...answered(id, { atMs, links: linksOf(id) }), groups: groupsOf(id) }))
-  return momentOf(said, expecting(ids).map((each) => ({ ...each, witness: !HOLDERS.includes(each.id) })), atMs)
+function momentWith(
+  ids: readonly string[],
+  { down = [], cutOff = [], atMs = NOW }: Scene,
+  groupsOf: (id: string) => readonly GroupObservation[],
+): ClusterMoment {
+  const linksOf = (id: string) =>
+    ids
+      .filter((other) => other !== id)
+      .map((other) => link(other, !down.includes(other) && cutOff.includes(id) === cutOff.includes(other)))
+  const said = ids.map((id) =>
+    down.includes(id)
+      ? silent(id, 'ended', atMs)
+      : { ...answered(id, { atMs, links: linksOf(id) }), groups: groupsOf(id) },
+  )
+  return momentOf(
+    said,
+    expecting(ids).map((each) => ({ ...each, witness: !HOLDERS.includes(each.id) })),
+    atMs,
+  )
 }
 
 export interface Ordered extends Scene {
@@ -35,23 +50,49 @@ export function ordered(scene: Ordered = {}): ClusterMoment {
     const at = members.indexOf(id)
     const receivers = at < 0 ? [] : route === 'line' ? members.slice(at + 1, at + 2) : at === 0 ? members.slice(1) : []
     const data = answered(id, {
-      rule: 'all', voters: members, leader: members[0] ?? null, role: at < 0 ? 'learner' : at === 0 ? 'leader' : 'follower',
-      fence: { kind: 'configuration', value: BigInt(epoch) }, peers: receivers.map((other) => peer(other, at + 1)),
+      rule: 'all',
+      voters: members,
+      leader: members[0] ?? null,
+      role: at < 0 ? 'learner' : at === 0 ? 'leader' : 'follower',
+      fence: { kind: 'configuration', value: BigInt(epoch) },
+      peers: receivers.map((other) => peer(other, at + 1)),
     })
     const leader = voting.includes(id) && 2 * voting.length > ids.length ? (voting.at(-1) ?? null) : null
-    const votes = answered(id, { groupId: 'configuration', voters: ids, leader, role: id === leader ? 'leader' : 'follower' })
-    return [...(witnesses.includes(id) ? [] : data.groups.map((group) => ({ ...group, route }))), ...votes.groups.map((group) => ({ ...group, purpose: 'configuration' as const }))]
+    const votes = answered(id, {
+      groupId: 'configuration',
+      voters: ids,
+      leader,
+      role: id === leader ? 'leader' : 'follower',
+    })
+    return [
+      ...(witnesses.includes(id) ? [] : data.groups.map((group) => ({ ...group, route }))),
+      ...votes.groups.map((group) => ({ ...group, purpose: 'configuration' as const })),
+    ]
   })
 }
 
-const CALM: StoreObservation = { onlyHere: { updates: 0, oldestForMs: 0 }, conflicts: { open: 0, settled: 0, keys: [] }, kept: { updates: 0, waitsFor: [] } }
+const CALM: StoreObservation = {
+  onlyHere: { updates: 0, oldestForMs: 0 },
+  conflicts: { open: 0, settled: 0, keys: [] },
+  kept: { updates: 0, waitsFor: [] },
+}
 
 /** The others lack 0 updates of n1, 1 of n2, and 2 of n3. */
-export function leaderless(read: number, write: number, scene: Scene = {}, says: Readonly<Record<string, Partial<StoreObservation>>> = {}): ClusterMoment {
+export function leaderless(
+  read: number,
+  write: number,
+  scene: Scene = {},
+  says: Readonly<Record<string, Partial<StoreObservation>>> = {},
+): ClusterMoment {
   const none = unknown('not-supported')
   const log = { firstAvailable: none, last: none, persisted: none, committed: none, applied: none }
   return momentWith(HOLDERS, scene, (id) => {
     const peers = HOLDERS.filter((other) => other !== id).map((other) => peer(other, HOLDERS.indexOf(id)))
-    return answered(id, { rule: { read, write }, role: 'primary', leader: null, peers }).groups.map((group) => ({ ...group, fence: none, log, store: { ...CALM, ...says[id] } }))
+    return answered(id, { rule: { read, write }, role: 'primary', leader: null, peers }).groups.map((group) => ({
+      ...group,
+      fence: none,
+      log,
+      store: { ...CALM, ...says[id] },
+    }))
   })
 }

@@ -6,58 +6,166 @@ import { leaderless, ordered, type Ordered } from './kinds.fixture'
 
 function told(moment: ClusterMoment) {
   const { state, margin, issues, sentence } = derive(moment, NOW)
-  return [state, margin.canLose, issues.map(({ code }) => code).filter((code) => code !== 'node-failed').join(), say(sentence)]
+  return [
+    state,
+    margin.canLose,
+    issues
+      .map(({ code }) => code)
+      .filter((code) => code !== 'node-failed')
+      .join(),
+    say(sentence),
+  ]
 }
-const events = (before: ClusterMoment, after: ClusterMoment): string[] => eventsBetween(before, after).map(({ sentence }) => say(sentence))
+const events = (before: ClusterMoment, after: ClusterMoment): string[] =>
+  eventsBetween(before, after).map(({ sentence }) => say(sentence))
 const witnesses = ['w1', 'w2']
 const WITHOUT_HEAD = { epoch: 2, members: ['n2', 'n3'] }
 
 describe('a chain or a star', () => {
   test.each<[string, Ordered, string, number, string, string]>([
-    ['as built', {}, 'quorate', 1, '', 'Writes go on. n1 leads as head, n3 is the tail (configuration 1). Can lose 1 more: 2 of 3 must agree on who belongs.'],
-    ['with witnesses', { route: 'star', witnesses }, 'quorate', 2, '', 'n1 leads as primary (configuration 1). Can lose 2 more: 3 of 5'],
-    ['with more witnesses than it needs', { witnesses: [...witnesses, 'w3', 'w4'] }, 'quorate', 2, '', 'Can lose 2 more: one member with the data must be left.'],
+    [
+      'as built',
+      {},
+      'quorate',
+      1,
+      '',
+      'Writes go on. n1 leads as head, n3 is the tail (configuration 1). Can lose 1 more: 2 of 3 must agree on who belongs.',
+    ],
+    [
+      'with witnesses',
+      { route: 'star', witnesses },
+      'quorate',
+      2,
+      '',
+      'n1 leads as primary (configuration 1). Can lose 2 more: 3 of 5',
+    ],
+    [
+      'with more witnesses than it needs',
+      { witnesses: [...witnesses, 'w3', 'w4'] },
+      'quorate',
+      2,
+      '',
+      'Can lose 2 more: one member with the data must be left.',
+    ],
     ['a witness dies', { witnesses, down: ['w1'] }, 'at-risk', 1, '', 'w1 is down. Can lose 1 more'],
-    ['the tail dies', { down: ['n3'] }, 'no-quorum', -1, 'quorum-lost', 'Every write waits for n3, or for a new configuration.'],
+    [
+      'the tail dies',
+      { down: ['n3'] },
+      'no-quorum',
+      -1,
+      'quorum-lost',
+      'Every write waits for n3, or for a new configuration.',
+    ],
     ['the head dies', { down: ['n1'] }, 'no-quorum', -1, 'no-leader', 'Every write waits for n1'],
-    ['the dead head is left out', { ...WITHOUT_HEAD, down: ['n1'] }, 'at-risk', 0, '', 'n1 is down. Losing one more stops writes: 2 of 3'],
-    ['a second one dies', { ...WITHOUT_HEAD, down: ['n1', 'n2'] }, 'no-quorum', -2, 'quorum-lost', 'waits for n2, and nobody can be taken out: 2 of 3'],
-    ['the last one goes on with witnesses', { witnesses, epoch: 3, members: ['n3'], down: ['n1', 'n2'] }, 'at-risk', 0, 'quorum-at-risk', 'Writes go on. n3 leads alone'],
-    ['only witnesses are left', { witnesses, down: ['n1', 'n2', 'n3'] }, 'no-quorum', -2, 'quorum-lost', 'Writes have stopped.'],
-    ['the configuration group alone is lost', { ...WITHOUT_HEAD, witnesses, down: ['n1', ...witnesses] }, 'at-risk', 0, 'quorum-at-risk', 'Writes go on.'],
-    ['an old head is cut off and believes in itself', { ...WITHOUT_HEAD, cutOff: ['n1'], unaware: ['n1'] }, 'at-risk', 0, 'link-failed', 'n2 leads as head'],
+    [
+      'the dead head is left out',
+      { ...WITHOUT_HEAD, down: ['n1'] },
+      'at-risk',
+      0,
+      '',
+      'n1 is down. Losing one more stops writes: 2 of 3',
+    ],
+    [
+      'a second one dies',
+      { ...WITHOUT_HEAD, down: ['n1', 'n2'] },
+      'no-quorum',
+      -2,
+      'quorum-lost',
+      'waits for n2, and nobody can be taken out: 2 of 3',
+    ],
+    [
+      'the last one goes on with witnesses',
+      { witnesses, epoch: 3, members: ['n3'], down: ['n1', 'n2'] },
+      'at-risk',
+      0,
+      'quorum-at-risk',
+      'Writes go on. n3 leads alone',
+    ],
+    [
+      'only witnesses are left',
+      { witnesses, down: ['n1', 'n2', 'n3'] },
+      'no-quorum',
+      -2,
+      'quorum-lost',
+      'Writes have stopped.',
+    ],
+    [
+      'the configuration group alone is lost',
+      { ...WITHOUT_HEAD, witnesses, down: ['n1', ...witnesses] },
+      'at-risk',
+      0,
+      'quorum-at-risk',
+      'Writes go on.',
+    ],
+    [
+      'an old head is cut off and believes in itself',
+      { ...WITHOUT_HEAD, cutOff: ['n1'], unaware: ['n1'] },
+      'at-risk',
+      0,
+      'link-failed',
+      'n2 leads as head',
+    ],
     ['an old head returns', { ...WITHOUT_HEAD, unaware: ['n1'] }, 'at-risk', 1, '', 'n1 has yet to join.'],
   ])('%s', (_, scene, state, canLose, issues, words) => {
     expect(told(ordered(scene))).toEqual([state, canLose, issues, expect.stringContaining(words)])
   })
 
   /** n1 says something else of the group with the data. */
-  const amended = (moment: ClusterMoment, words: Partial<GroupObservation>): ClusterMoment =>
-    ({ ...moment, observations: moment.observations.map((each) => ({ ...each, groups: each.groups.map((group) => (each.nodeId === 'n1' && group.route ? { ...group, ...words } : group)) })) })
+  const amended = (moment: ClusterMoment, words: Partial<GroupObservation>): ClusterMoment => ({
+    ...moment,
+    observations: moment.observations.map((each) => ({
+      ...each,
+      groups: each.groups.map((group) => (each.nodeId === 'n1' && group.route ? { ...group, ...words } : group)),
+    })),
+  })
 
-  test('a primary that has restarted takes no writes yet', () => expect(told(amended(ordered(), { role: 'candidate' }))[0]).toBe('no-quorum'))
+  test('a primary that has restarted takes no writes yet', () =>
+    expect(told(amended(ordered(), { role: 'candidate' }))[0]).toBe('no-quorum'))
 
   test('the first member takes the lead once, when it begins', () => {
-    const said = [amended(ordered({ epoch: 0 }), { role: 'candidate' }), ordered({ atMs: NOW + 1 })].flatMap(({ observations }) => observations)
-    expect(timelineOf({ ...ordered(), observations: [] }, said, NOW, NOW + 2).marks).toMatchObject([{ kind: 'leader-elected', fence: { value: 1n } }])
+    const said = [amended(ordered({ epoch: 0 }), { role: 'candidate' }), ordered({ atMs: NOW + 1 })].flatMap(
+      ({ observations }) => observations,
+    )
+    expect(timelineOf({ ...ordered(), observations: [] }, said, NOW, NOW + 2).marks).toMatchObject([
+      { kind: 'leader-elected', fence: { value: 1n } },
+    ])
   })
 
   test('a member that is left out may cut its log; one that belongs may not', () => {
-    const logOf = (last: number) => answered('n1', { last, committed: last, keptAfter: 1 }).groups.map(({ log }) => ({ log }))[0] ?? {}
-    const issuesIn = (scene: Ordered) => derive(amended(ordered(scene), logOf(40)), NOW, undefined, [amended(ordered(), logOf(100))]).issues.map(({ code }) => code)
+    const logOf = (last: number) =>
+      answered('n1', { last, committed: last, keptAfter: 1 }).groups.map(({ log }) => ({ log }))[0] ?? {}
+    const issuesIn = (scene: Ordered) =>
+      derive(amended(ordered(scene), logOf(40)), NOW, undefined, [amended(ordered(), logOf(100))]).issues.map(
+        ({ code }) => code,
+      )
     expect([issuesIn(WITHOUT_HEAD), issuesIn({})]).toEqual([[], ['data-lost']])
   })
 
   test('each member has its place, and lags behind its sender', () => {
     const { topology, lag } = derive(ordered({ members: ['n2', 'n3', 'n1'], witnesses }), NOW)
-    expect(topology.nodes.map(({ place, role }) => place ?? role)).toEqual(['tail', 'head', 'middle', 'witness', 'witness'])
-    expect(lag.map(({ by, nodeId, entries }) => [by, nodeId, entries])).toEqual([['n3', 'n1', 2n], ['n2', 'n3', 1n]])
+    expect(topology.nodes.map(({ place, role }) => place ?? role)).toEqual([
+      'tail',
+      'head',
+      'middle',
+      'witness',
+      'witness',
+    ])
+    expect(lag.map(({ by, nodeId, entries }) => [by, nodeId, entries])).toEqual([
+      ['n3', 'n1', 2n],
+      ['n2', 'n3', 1n],
+    ])
   })
 
   test('a host is critical if it takes the votes with it', () => {
     const criticalWith = (...ids: string[]) => {
       const moment = ordered({ witnesses })
-      return derive({ ...moment, expected: moment.expected.map((each) => (ids.includes(each.id) ? { ...each, host: 'db1' } : each)) }, NOW).margin.critical
+      return derive(
+        {
+          ...moment,
+          expected: moment.expected.map((each) => (ids.includes(each.id) ? { ...each, host: 'db1' } : each)),
+        },
+        NOW,
+      ).margin.critical
     }
     expect([criticalWith('n1', 'n2'), criticalWith('n1', ...witnesses)]).toEqual([[], ['db1']])
   })
@@ -66,20 +174,61 @@ describe('a chain or a star', () => {
     const shorter = ordered({ epoch: 2, members: ['n1', 'n2'], atMs: NOW + 1 })
     expect(events(ordered(), shorter)).toEqual(['Configuration 2: n1, n2. n3 was left out.'])
     expect(timelineOf(ordered(), shorter.observations, NOW, NOW + 2).marks).toEqual([])
-    expect(events(ordered(), ordered(WITHOUT_HEAD))).toEqual(['Configuration 2: n2, n3. n1 was left out.', 'n2 leads as head, n3 is the tail (configuration 2).'])
+    expect(events(ordered(), ordered(WITHOUT_HEAD))).toEqual([
+      'Configuration 2: n2, n3. n1 was left out.',
+      'n2 leads as head, n3 is the tail (configuration 2).',
+    ])
   })
 })
 
 describe('without a leader', () => {
-  const ALONE = { n3: { onlyHere: { updates: 27, oldestForMs: 900 } }, n1: { kept: { updates: 5, waitsFor: ['n2', 'n3'] } } }
+  const ALONE = {
+    n3: { onlyHere: { updates: 27, oldestForMs: 900 } },
+    n1: { kept: { updates: 5, waitsFor: ['n2', 'n3'] } },
+  }
   const SIBLINGS = { n2: { conflicts: { open: 4, settled: 0, keys: [] } } }
 
   test.each<[string, ClusterMoment, string, number, string, string]>([
-    ['quorums', leaderless(2, 2), 'quorate', 1, '', 'Writes go on. A write needs 2 of 3 members, a read 2. All 3 answer; can lose 1.'],
-    ['quorums, one cut off', leaderless(2, 2, { cutOff: ['n1'] }), 'at-risk', 0, 'link-failed', 'Only n2, n3 take them.'],
-    ['quorums, no side large enough', leaderless(2, 2, { cutOff: ['n1'], down: ['n2'] }), 'no-quorum', -1, 'quorum-lost,link-failed', 'a request reaches only 1.'],
-    ['too few for a read', leaderless(3, 1, { down: ['n2'] }), 'no-quorum', -1, 'quorum-lost', 'Reads and strong writes have stopped.'],
-    ['primaries, partitioned', leaderless(1, 1, { cutOff: ['n3'] }, ALONE), 'at-risk', 2, 'link-failed', 'Each side takes its own, so conflicts may follow. n3 is cut off from the others; can lose 2 more. 27 acknowledged updates are on one disk only.'],
+    [
+      'quorums',
+      leaderless(2, 2),
+      'quorate',
+      1,
+      '',
+      'Writes go on. A write needs 2 of 3 members, a read 2. All 3 answer; can lose 1.',
+    ],
+    [
+      'quorums, one cut off',
+      leaderless(2, 2, { cutOff: ['n1'] }),
+      'at-risk',
+      0,
+      'link-failed',
+      'Only n2, n3 take them.',
+    ],
+    [
+      'quorums, no side large enough',
+      leaderless(2, 2, { cutOff: ['n1'], down: ['n2'] }),
+      'no-quorum',
+      -1,
+      'quorum-lost,link-failed',
+      'a request reaches only 1.',
+    ],
+    [
+      'too few for a read',
+      leaderless(3, 1, { down: ['n2'] }),
+      'no-quorum',
+      -1,
+      'quorum-lost',
+      'Reads and strong writes have stopped.',
+    ],
+    [
+      'primaries, partitioned',
+      leaderless(1, 1, { cutOff: ['n3'] }, ALONE),
+      'at-risk',
+      2,
+      'link-failed',
+      'Each side takes its own, so conflicts may follow. n3 is cut off from the others; can lose 2 more. 27 acknowledged updates are on one disk only.',
+    ],
     ['primaries, healed', leaderless(1, 1, {}, SIBLINGS), 'quorate', 2, '', 'There are siblings to merge in 4 keys.'],
   ])('%s', (_, moment, state, canLose, issues, words) => {
     expect(told(moment)).toEqual([state, canLose, issues, expect.stringContaining(words)])
@@ -87,24 +236,40 @@ describe('without a leader', () => {
 
   test('of a dead member nothing is known, and it holds up forgetting', () => {
     const { store } = derive(leaderless(1, 1, { down: ['n3'] }, ALONE), NOW)
-    expect(store?.pairs.filter(({ to }) => to === 'n1').map(({ entries }) => entries)).toEqual([1n, { unknown: 'unreachable' }])
+    expect(store?.pairs.filter(({ to }) => to === 'n1').map(({ entries }) => entries)).toEqual([
+      1n,
+      { unknown: 'unreachable' },
+    ])
     expect(store?.onOneDisk.at(-1)?.updates).toEqual({ unknown: 'unreachable' })
     expect(store?.pairs.filter(({ from }) => from === 'n1').map(({ isHeard }) => isHeard)).toEqual([true, false])
     expect(store?.heldUp).toEqual({ by: ['n3'], updates: 5 })
   })
 
   test('what a member held alone is still told after its death', () => {
-    expect(say(derive(leaderless(1, 1, { down: ['n3'] }), NOW, undefined, [leaderless(1, 1, {}, ALONE)]).sentence)).toContain('When last heard, n3 alone held 27 acknowledged updates.')
+    expect(
+      say(derive(leaderless(1, 1, { down: ['n3'] }), NOW, undefined, [leaderless(1, 1, {}, ALONE)]).sentence),
+    ).toContain('When last heard, n3 alone held 27 acknowledged updates.')
   })
 
   test('after a disk is lost, nobody knows what is on one disk only', () => {
     const moment = leaderless(2, 2)
-    expect(derive({ ...moment, observations: [...moment.observations.slice(0, 2), silent('n3', 'damaged')] }, NOW).store?.onOneDisk[0]?.updates).toEqual({ unknown: 'not-reported' })
+    expect(
+      derive({ ...moment, observations: [...moment.observations.slice(0, 2), silent('n3', 'damaged')] }, NOW).store
+        ?.onOneDisk[0]?.updates,
+    ).toEqual({ unknown: 'not-reported' })
   })
 
   test('history keeps what was on one disk, and when siblings came and went', () => {
-    expect(leaderless(1, 1, {}, ALONE).observations.flatMap(samplesOf).filter(({ metric }) => metric === 'updates-on-one-disk').map(({ value }) => value)).toEqual([0, 0, 27])
+    expect(
+      leaderless(1, 1, {}, ALONE)
+        .observations.flatMap(samplesOf)
+        .filter(({ metric }) => metric === 'updates-on-one-disk')
+        .map(({ value }) => value),
+    ).toEqual([0, 0, 27])
     const [calm, conflicting] = [leaderless(1, 1), leaderless(1, 1, {}, SIBLINGS)]
-    expect([...events(calm, conflicting), ...events(conflicting, calm)]).toEqual(['There are siblings to merge in 4 keys.', 'All siblings are merged.'])
+    expect([...events(calm, conflicting), ...events(conflicting, calm)]).toEqual([
+      'There are siblings to merge in 4 keys.',
+      'All siblings are merged.',
+    ])
   })
 })

@@ -26,17 +26,33 @@ export function slopePerSecond(points: readonly LagPoint[]): number | null {
   return divisor === 0 ? null : (points.length * sumXY - sumX * sumY) / divisor
 }
 
-/** Lag of every follower by the leader's word or, where it gives none, by the difference of the members' own positions. */
+/**
+ * Lag of every follower by the leader's word or, where it gives none, by the difference of the members' own positions.
+ */
 export function lagOf(survey: Survey, earlier: Earlier): FollowerLag[] {
   return lagReadings(survey).map(({ voice, distance, ...reading }) => {
-    const points = (earlier.lag.get(voice.id) ?? []).filter((point) => point.atMs < reading.atMs && reading.atMs - point.atMs <= TREND_LIMITS.windowMs)
+    const points = (earlier.lag.get(voice.id) ?? []).filter(
+      (point) => point.atMs < reading.atMs && reading.atMs - point.atMs <= TREND_LIMITS.windowMs,
+    )
     const slope = distance === null ? null : slopePerSecond([...points, { atMs: reading.atMs, value: distance }])
     const answeredAtMs = earlier.answeredAtMs.get(voice.id)
     const silentForMs =
       typeof reading.silentForMs === 'number' || voice.answering || answeredAtMs === undefined
         ? reading.silentForMs
         : Math.max(0, survey.nowMs - answeredAtMs)
-    const etaSeconds = distance === 0 ? 0 : distance !== null && slope !== null && slope < 0 ? distance / -slope : unknown('not-measured')
-    return { nodeId: voice.id, name: voice.name, ...reading, silentForMs, trendPerSecond: slope ?? unknown('not-measured'), etaSeconds }
+    const etaSeconds =
+      distance === 0
+        ? 0
+        : distance !== null && slope !== null && slope < 0
+          ? distance / -slope
+          : unknown('not-measured')
+    return {
+      nodeId: voice.id,
+      name: voice.name,
+      ...reading,
+      silentForMs,
+      trendPerSecond: slope ?? unknown('not-measured'),
+      etaSeconds,
+    }
   })
 }

@@ -6,9 +6,15 @@ import type { Sentence } from './types'
 
 export function layoutsInWords(survey: Survey): Sentence[] {
   const peers = survey.voices.flatMap(({ group }) => group?.peers ?? [])
-  const namesOf = (flag: 'isArchiver' | 'isSubscriber') => [...new Set(peers.flatMap((peer) => (peer[flag] ? [peer.name ?? peer.id] : [])))].map((name) => ({ name }))
+  const namesOf = (flag: 'isArchiver' | 'isSubscriber') =>
+    [...new Set(peers.flatMap((peer) => (peer[flag] ? [peer.name ?? peer.id] : [])))].map((name) => ({ name }))
   const layouts = [
-    ['layout.archive-fed', survey.voices.filter(({ group }) => group?.isFedFromArchive)], ['layout.archivers', namesOf('isArchiver')], ['layout.subscribers', namesOf('isSubscriber')],
+    ['layout.archive-fed', survey.voices.filter(({ group }) => group?.isFedFromArchive)],
+    ['layout.archivers', namesOf('isArchiver')],
+    ['layout.subscribers', namesOf('isSubscriber')],
   ] as const
-  return [...layouts.flatMap(([key, members]) => (members.length > 0 ? [about(key, members)] : [])), ...engineLayouts(survey)]
+  return [
+    ...layouts.flatMap(([key, members]) => (members.length > 0 ? [about(key, members)] : [])),
+    ...engineLayouts(survey),
+  ]
 }

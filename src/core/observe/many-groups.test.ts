@@ -2,60 +2,136 @@ import { describe, expect, test } from 'vitest'
 import { unknown, type ClusterMoment, type GroupObservation, type NodeObservation } from '../observation'
 import { answered, expecting, momentOf, NOW, silent, type Told } from './cluster.fixture'
 import { broker, BROKERS, brokers, queueWord } from './groups.fixture'
-import { DEFAULT_THRESHOLDS, derive, deriveOne, eventsBetween, listGroups, recall, remember, samplesOfLag, say, withShownGroups, type GroupQuery } from './index'
+import {
+  DEFAULT_THRESHOLDS,
+  derive,
+  deriveOne,
+  eventsBetween,
+  listGroups,
+  recall,
+  remember,
+  samplesOfLag,
+  say,
+  withShownGroups,
+  type GroupQuery,
+} from './index'
 
 const told = (moment: ClusterMoment, earlier: readonly ClusterMoment[] = []) => {
   const { state, need, sentence, issues } = derive(moment, moment.atMs, undefined, earlier)
   return [state, need, say(sentence), ...issues.map(({ key }) => key)]
 }
-const events = (before: ClusterMoment, after: ClusterMoment): string[] => eventsBetween(before, after, undefined, recall([before])).map(({ sentence }) => say(sentence))
-const member = (id: string, said: Told, more: Partial<GroupObservation>): NodeObservation => broker(id, answered(id, said).groups.map((each) => ({ ...each, ...more })))
+const events = (before: ClusterMoment, after: ClusterMoment): string[] =>
+  eventsBetween(before, after, undefined, recall([before])).map(({ sentence }) => say(sentence))
+const member = (id: string, said: Told, more: Partial<GroupObservation>): NodeObservation =>
+  broker(
+    id,
+    answered(id, said).groups.map((each) => ({ ...each, ...more })),
+  )
 
 describe('4,180 queues on three brokers', () => {
   const [mq1, mq2, mq3] = brokers(4_180) as [NodeObservation, NodeObservation, NodeObservation]
-  const at = (observations: readonly NodeObservation[], laterMs = 0) => momentOf(observations, expecting(BROKERS), NOW + laterMs)
+  const at = (observations: readonly NodeObservation[], laterMs = 0) =>
+    momentOf(observations, expecting(BROKERS), NOW + laterMs)
   const calm = at([mq1, mq2, mq3])
   const killed = at([mq1, mq2, silent('mq3', 'refused', NOW + 100)], 100)
-  const elected = (said: NodeObservation) => broker(said.nodeId, said.groups.map((word, i) => (word.leaderId === 'mq3' ? queueWord(said.nodeId, i, { leaderId: 'mq1', term: 4 }) : word)))
+  const elected = (said: NodeObservation) =>
+    broker(
+      said.nodeId,
+      said.groups.map((word, i) =>
+        word.leaderId === 'mq3' ? queueWord(said.nodeId, i, { leaderId: 'mq1', term: 4 }) : word,
+      ),
+    )
   const after = at([elected(mq1), elected(mq2), silent('mq3', 'refused', NOW + 2_000)], 2_000)
 
   test('charts get the largest lag of a broker in any of its queues', () => {
-    const behind = (word: GroupObservation, i: number) => (i === 3 || i === 6 ? queueWord('mq2', i, { committed: 100 - 10 * i }) : word)
-    const samples = samplesOfLag(derive(at(brokers(9).map((said) => (said.nodeId === 'mq2' ? broker('mq2', said.groups.map(behind)) : said))), NOW))
-    expect(samples.filter(({ peerId }) => peerId === 'mq2').map(({ nodeId, value }) => [nodeId, value]).sort()).toEqual([['mq1', 60], ['mq3', 0]])
+    const behind = (word: GroupObservation, i: number) =>
+      i === 3 || i === 6 ? queueWord('mq2', i, { committed: 100 - 10 * i }) : word
+    const samples = samplesOfLag(
+      derive(
+        at(brokers(9).map((said) => (said.nodeId === 'mq2' ? broker('mq2', said.groups.map(behind)) : said))),
+        NOW,
+      ),
+    )
+    expect(
+      samples
+        .filter(({ peerId }) => peerId === 'mq2')
+        .map(({ nodeId, value }) => [nodeId, value])
+        .sort(),
+    ).toEqual([
+      ['mq1', 60],
+      ['mq3', 0],
+    ])
   })
 
   test('one sentence speaks for all, and a dead broker raises two issues', () => {
     expect(told(calm)).toEqual(['quorate', 'well', 'Writes go on. Each of 4,180 queues can lose 1.'])
     expect(told(killed, [calm])).toEqual([
-      'no-quorum', 'needs-you',
+      'no-quorum',
+      'needs-you',
       'Writes go on for 2,787 of 4,180 queues. 1,393 of 4,180 queues take no writes (q2, q5, q8, …). 2,787 of 4,180 queues cannot lose another member. mq3 refuses connections for 100 ms.',
-      'no-leader@groups', 'node-failed:mq3',
+      'no-leader@groups',
+      'node-failed:mq3',
     ])
-    expect(told(after, [calm, killed])).toEqual(['at-risk', 'needs-you', 'Writes go on. 4,180 of 4,180 queues cannot lose another member. mq3 refuses connections for 2 s.', 'node-failed:mq3'])
+    expect(told(after, [calm, killed])).toEqual([
+      'at-risk',
+      'needs-you',
+      'Writes go on. 4,180 of 4,180 queues cannot lose another member. mq3 refuses connections for 2 s.',
+      'node-failed:mq3',
+    ])
     expect(told(calm, [calm, killed, after])).toEqual(told(calm))
   })
 
   test('what happens to many is one event', () => {
-    expect(events(calm, killed)).toEqual(['mq3 stopped answering: the connection is refused.', 'Queue q2: mq3 no longer leads in term 3. Likewise in 1,392 more (q5, q8, q11, …).'])
-    expect(events(killed, after)).toContain('Queue q2: mq1 was elected leader in term 4. Likewise in 1,392 more (q5, q8, q11, …).')
+    expect(events(calm, killed)).toEqual([
+      'mq3 stopped answering: the connection is refused.',
+      'Queue q2: mq3 no longer leads in term 3. Likewise in 1,392 more (q5, q8, q11, …).',
+    ])
+    expect(events(killed, after)).toContain(
+      'Queue q2: mq1 was elected leader in term 4. Likewise in 1,392 more (q5, q8, q11, …).',
+    )
     expect(events(calm, at(brokers(4_180)))).toEqual([])
   })
 
   test('two queues that one broker has lost stand first, and the others may not be restarted', () => {
-    const lacking = at([mq1, mq2, broker('mq3', mq3.groups.filter(({ groupId }) => groupId !== 'q3000' && groupId !== 'q4'))])
-    const later = at(lacking.observations.map((each) => ({ ...each, atMs: NOW + 15_000 })), 15_000)
+    const lacking = at([
+      mq1,
+      mq2,
+      broker(
+        'mq3',
+        mq3.groups.filter(({ groupId }) => groupId !== 'q3000' && groupId !== 'q4'),
+      ),
+    ])
+    const later = at(
+      lacking.observations.map((each) => ({ ...each, atMs: NOW + 15_000 })),
+      15_000,
+    )
     const found = derive(later, later.atMs, undefined, [calm, lacking])
-    expect(say(found.sentence)).toBe('Writes go on. 2 of 4,180 queues cannot lose another member. Queue q4: mq3 does not follow.')
+    expect(say(found.sentence)).toBe(
+      'Writes go on. 2 of 4,180 queues cannot lose another member. Queue q4: mq3 does not follow.',
+    )
     expect(found.groups.slice(0, 3).map(({ groupId }) => groupId)).toEqual(['q4', 'q3000', 'q0'])
-    expect(found.issues.map(({ key, groups }) => [key, groups])).toEqual([['quorum-at-risk@groups', { count: 2, worst: ['q4', 'q3000'] }]])
-    expect(found.totals?.members.map(({ leads, neededBy }) => [leads, neededBy])).toEqual([[1_394, 2], [1_393, 2], [1_393, 0]])
+    expect(found.issues.map(({ key, groups }) => [key, groups])).toEqual([
+      ['quorum-at-risk@groups', { count: 2, worst: ['q4', 'q3000'] }],
+    ])
+    expect(found.totals?.members.map(({ leads, neededBy }) => [leads, neededBy])).toEqual([
+      [1_394, 2],
+      [1_393, 2],
+      [1_393, 0],
+    ])
     expect(withShownGroups(lacking, found).observations.map(({ groups }) => groups.length)).toEqual([100, 100, 98])
   })
 
   test('a queue that the brokers learn of one after the other, or forget so, alarms nobody', () => {
     const more = (said: NodeObservation) => broker(said.nodeId, [...said.groups, queueWord(said.nodeId, 4_180)])
-    const story = [calm, at([more(mq1), mq2, mq3]), at([more(mq1), more(mq2), mq3]), at([mq1, mq2, mq3].map(more)), at([mq1, more(mq2), more(mq3)]), at([mq1, mq2, more(mq3)]), calm]
+    const story = [
+      calm,
+      at([more(mq1), mq2, mq3]),
+      at([more(mq1), more(mq2), mq3]),
+      at([mq1, mq2, mq3].map(more)),
+      at([mq1, more(mq2), more(mq3)]),
+      at([mq1, mq2, more(mq3)]),
+      calm,
+    ]
     let earlier = recall([])
     const seen = story.map((moment, i) => {
       const { state, totals } = derive(moment, NOW, undefined, earlier)
@@ -69,72 +145,162 @@ describe('4,180 queues on three brokers', () => {
   test('a lag is found by its figures alone, and lists are filtered and paged', () => {
     const busy = at([broker('mq1', mq1.groups.with(3_999, queueWord('mq1', 3_999, { committed: 9_100 }))), mq2, mq3])
     const earlier = recall([calm])
-    const list = (query: Partial<GroupQuery>) => listGroups({ text: '', only: null, order: 'worst', offset: 0, limit: 2, held: [], ...query }, busy, DEFAULT_THRESHOLDS, earlier)
-    const names = (query: Partial<GroupQuery>) => [list(query).matching, ...list(query).rows.map(({ groupId }) => groupId)]
-    expect([names({}), names({ only: 'lagging' }), names({ text: 'Q41', order: 'name', offset: 1 })]).toEqual([[4_180, 'q3999', 'q0'], [1, 'q3999'], [91, 'q410', 'q411']])
+    const list = (query: Partial<GroupQuery>) =>
+      listGroups(
+        { text: '', only: null, order: 'worst', offset: 0, limit: 2, held: [], ...query },
+        busy,
+        DEFAULT_THRESHOLDS,
+        earlier,
+      )
+    const names = (query: Partial<GroupQuery>) => [
+      list(query).matching,
+      ...list(query).rows.map(({ groupId }) => groupId),
+    ]
+    expect([names({}), names({ only: 'lagging' }), names({ text: 'Q41', order: 'name', offset: 1 })]).toEqual([
+      [4_180, 'q3999', 'q0'],
+      [1, 'q3999'],
+      [91, 'q410', 'q411'],
+    ])
     expect(list({ held: ['q0', 'q77', 'gone'] }).held.map(({ groupId }) => groupId)).toEqual(['q77'])
-    expect(deriveOne('q3999', busy, DEFAULT_THRESHOLDS, earlier)?.derivation.lag.map(({ entries }) => entries)).toEqual([9_000n, 9_000n])
+    expect(deriveOne('q3999', busy, DEFAULT_THRESHOLDS, earlier)?.derivation.lag.map(({ entries }) => entries)).toEqual(
+      [9_000n, 9_000n],
+    )
     expect(deriveOne('gone', busy, DEFAULT_THRESHOLDS, earlier)).toBeNull()
   })
 
   test('a lag is counted as the engine says, and any field of a word may change its verdict', () => {
     const word = queueWord('mq1', 0, { committed: 9_100 })
-    const late = at([broker('mq1', mq1.groups.with(0, { ...word, log: { ...word.log, committedEarlier: { unit: 'entries', lineage: 'q0', value: 100n } } })), mq2, mq3])
+    const late = at([
+      broker(
+        'mq1',
+        mq1.groups.with(0, {
+          ...word,
+          log: { ...word.log, committedEarlier: { unit: 'entries', lineage: 'q0', value: 100n } },
+        }),
+      ),
+      mq2,
+      mq3,
+    ])
     expect(told(late, [calm])).toEqual(told(calm))
-    const saying = (more: Partial<GroupObservation>) => at([mq1, broker('mq2', mq2.groups.with(0, { ...queueWord('mq2', 0), leaderId: unknown('not-reported'), ...more })), mq3])
-    expect([told(saying({}))[0], told(saying({ followsUnnamed: true }), [saying({})])[0]]).toEqual(['at-risk', 'quorate'])
+    const saying = (more: Partial<GroupObservation>) =>
+      at([
+        mq1,
+        broker('mq2', mq2.groups.with(0, { ...queueWord('mq2', 0), leaderId: unknown('not-reported'), ...more })),
+        mq3,
+      ])
+    expect([told(saying({}))[0], told(saying({ followsUnnamed: true }), [saying({})])[0]]).toEqual([
+      'at-risk',
+      'quorate',
+    ])
   })
 
   test('a single look counts a broker that only its queues name', () => {
-    expect(told(momentOf([elected(mq1), elected(mq2)], expecting(['mq1', 'mq2'])))[2]).toBe('Writes go on. 4,180 of 4,180 queues cannot lose another member. mq3 does not answer.')
+    expect(told(momentOf([elected(mq1), elected(mq2)], expecting(['mq1', 'mq2'])))[2]).toBe(
+      'Writes go on. 4,180 of 4,180 queues cannot lose another member. mq3 does not answer.',
+    )
   })
 
   test('what a broker says of itself reaches the sentence', () => {
     const full = at([{ ...mq1, storage: { usedBytes: 90n, inUseBytes: 90n, quotaBytes: 100n } }, mq2, mq3])
-    expect(told(full)[2]).toBe('Writes go on. Each of 4,180 queues can lose 1. The database of mq1 fills 90 % of its quota (warning from 80 %).')
+    expect(told(full)[2]).toBe(
+      'Writes go on. Each of 4,180 queues can lose 1. The database of mq1 fills 90 % of its quota (warning from 80 %).',
+    )
   })
 })
 
 test('shards: each member has its role, and one shard stops alone', () => {
-  const shard = (name: string) => ['1', '2'].map((end) =>
-    member(name + end, { groupId: name, voters: [`${name}1`, `${name}2`], rule: 'primary', leader: `${name}1`, role: end === '1' ? 'primary' : 'replica', applied: 90 }, { kind: 'shard' }))
+  const shard = (name: string) =>
+    ['1', '2'].map((end) =>
+      member(
+        name + end,
+        {
+          groupId: name,
+          voters: [`${name}1`, `${name}2`],
+          rule: 'primary',
+          leader: `${name}1`,
+          role: end === '1' ? 'primary' : 'replica',
+          applied: 90,
+        },
+        { kind: 'shard' },
+      ),
+    )
   const all = ['a', 'b', 'c'].flatMap(shard)
   const calm = momentOf(all, expecting(all.map(({ nodeId }) => nodeId)))
   const found = derive(calm, NOW)
-  expect(found.topology.nodes.map(({ role }) => role)).toEqual(['primary', 'replica', 'primary', 'replica', 'primary', 'replica'])
-  expect(samplesOfLag(found).map(({ peerId, value }) => [peerId, value])).toEqual([['a2', 10], ['b2', 10], ['c2', 10]])
+  expect(found.topology.nodes.map(({ role }) => role)).toEqual([
+    'primary',
+    'replica',
+    'primary',
+    'replica',
+    'primary',
+    'replica',
+  ])
+  expect(samplesOfLag(found).map(({ peerId, value }) => [peerId, value])).toEqual([
+    ['a2', 10],
+    ['b2', 10],
+    ['c2', 10],
+  ])
   const lost = { ...calm, observations: [...all.slice(0, 4), silent('c1', 'refused'), silent('c2', 'refused')] }
-  expect(told(lost, [calm]).slice(0, 3)).toEqual(['no-quorum', 'needs-you', 'Writes go on for 2 of 3 shards. 1 of 3 shards takes no writes (c). c1, c2 refuse connections for 0 ms.'])
+  expect(told(lost, [calm]).slice(0, 3)).toEqual([
+    'no-quorum',
+    'needs-you',
+    'Writes go on for 2 of 3 shards. 1 of 3 shards takes no writes (c). c1, c2 refuse connections for 0 ms.',
+  ])
 })
 
 describe('groups that take no writes', () => {
   const data = (id: string, leader = 'r1') =>
-    member(id, { groupId: 'cache', voters: ['r1', 'r2'], rule: 'primary', leader, role: id === leader ? 'primary' : 'replica' }, { kind: 'data', fence: unknown('not-reported') })
-  const watcher = (id: string, needed = 2) => member(id, { groupId: 'watchers', voters: ['s1', 's2', 's3'], leader: 'r1', role: 'observer' }, { kind: 'watchers', needed })
+    member(
+      id,
+      { groupId: 'cache', voters: ['r1', 'r2'], rule: 'primary', leader, role: id === leader ? 'primary' : 'replica' },
+      { kind: 'data', fence: unknown('not-reported') },
+    )
+  const watcher = (id: string, needed = 2) =>
+    member(
+      id,
+      { groupId: 'watchers', voters: ['s1', 's2', 's3'], leader: 'r1', role: 'observer' },
+      { kind: 'watchers', needed },
+    )
   const of = (...observations: NodeObservation[]) => momentOf(observations, expecting(['r1', 'r2', 's1', 's2', 's3']))
   const calm = of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), watcher('s3'))
 
   test('without its watchers the data goes on, and nobody can fail over', () => {
     const own = 'Writes go on. r1 leads. 1 standby follows; can lose 1.'
     expect(told(calm)).toEqual(['quorate', 'well', `${own} 3 of 3 watchers agree; they can lose 1.`])
-    expect(told(of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), silent('s3')))).toEqual(['at-risk', 'watch', `${own} 2 of 3 watchers agree; losing one more stops failovers. s3 is silent.`, 'node-failed:s3'])
+    expect(told(of(data('r1'), data('r2'), watcher('s1'), watcher('s2'), silent('s3')))).toEqual([
+      'at-risk',
+      'watch',
+      `${own} 2 of 3 watchers agree; losing one more stops failovers. s3 is silent.`,
+      'node-failed:s3',
+    ])
     expect(told(of(data('r1'), data('r2'), watcher('s1', 3), watcher('s2', 3), silent('s3')))).toEqual([
-      'at-risk', 'needs-you', 'Writes go on. r1 leads. 1 standby follows. No failover is possible: 2 of 3 watchers agree, and it takes 3. s3 is silent.', 'quorum-lost@watchers', 'node-failed:s3',
+      'at-risk',
+      'needs-you',
+      'Writes go on. r1 leads. 1 standby follows. No failover is possible: 2 of 3 watchers agree, and it takes 3. s3 is silent.',
+      'quorum-lost@watchers',
+      'node-failed:s3',
     ])
   })
 
   test('a new primary is an event, and watchers alone do not say that writes go on', () => {
     const watchers = calm.observations.slice(2)
-    expect(events(calm, of(silent('r1', 'refused'), data('r2', 'r2'), ...watchers))).toContain('Group cache: r2 takes writes as primary.')
+    expect(events(calm, of(silent('r1', 'refused'), data('r2', 'r2'), ...watchers))).toContain(
+      'Group cache: r2 takes writes as primary.',
+    )
     expect(told(of(silent('r1', 'refused'), silent('r2', 'refused'), ...watchers))[0]).toBe('no-quorum')
   })
 
   test('without the meta group streams go on', () => {
-    const server = (id: string) => broker(id, [
-      ...[0, 1].map((at) => ({ ...queueWord(id, at), kind: 'stream' as const })), { ...queueWord(id, 9, { leaderId: null }), groupId: 'meta', kind: 'meta' as const },
-    ])
+    const server = (id: string) =>
+      broker(id, [
+        ...[0, 1].map((at) => ({ ...queueWord(id, at), kind: 'stream' as const })),
+        { ...queueWord(id, 9, { leaderId: null }), groupId: 'meta', kind: 'meta' as const },
+      ])
     expect(told(momentOf(BROKERS.map(server), expecting(BROKERS)))).toEqual([
-      'at-risk', 'needs-you', 'Writes go on. Each of 2 streams can lose 1. Nothing can be created or changed: the meta group has no quorum.', 'no-leader@meta',
+      'at-risk',
+      'needs-you',
+      'Writes go on. Each of 2 streams can lose 1. Nothing can be created or changed: the meta group has no quorum.',
+      'no-leader@meta',
     ])
   })
 })

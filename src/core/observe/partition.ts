@@ -8,16 +8,24 @@ export interface Partition {
   readonly isCertain: boolean
 }
 
-const isSilent = ({ connected, silentForMs }: LinkObservation, limitMs: number): boolean => connected === false || (typeof silentForMs === 'number' && silentForMs > limitMs)
+const isSilent = ({ connected, silentForMs }: LinkObservation, limitMs: number): boolean =>
+  connected === false || (typeof silentForMs === 'number' && silentForMs > limitMs)
 
-/** Half way to down. Members notice a cut one after the other, and disagree before any link counts as down: this tells why. */
+/**
+ * Half way to down. Members notice a cut one after the other, and disagree before any link counts as down: this tells
+ * why.
+ */
 export const isQuiet = (link: LinkObservation, downAfterMs: number): boolean => isSilent(link, downAfterMs / 2)
 
 /** Returns null if all members that answer are joined, in at least one direction and perhaps through others. */
 export function partitionOf(answers: readonly NodeObservation[], downAfterMs: number): Partition | null {
   if (!answers.some(({ links }) => links.some((link) => isQuiet(link, downAfterMs)))) return null
-  const neighbours = new Map(answers.filter(({ links }) => links.length > 0).map(({ nodeId }) => [nodeId, new Set<string>()]))
-  const links = answers.flatMap(({ nodeId, links: own }) => own.filter(({ peerId }) => neighbours.has(peerId)).map((link) => ({ ...link, nodeId })))
+  const neighbours = new Map(
+    answers.filter(({ links }) => links.length > 0).map(({ nodeId }) => [nodeId, new Set<string>()]),
+  )
+  const links = answers.flatMap(({ nodeId, links: own }) =>
+    own.filter(({ peerId }) => neighbours.has(peerId)).map((link) => ({ ...link, nodeId })),
+  )
   for (const { nodeId, peerId } of links.filter((link) => !isQuiet(link, downAfterMs))) {
     neighbours.get(nodeId)?.add(peerId)
     neighbours.get(peerId)?.add(nodeId)

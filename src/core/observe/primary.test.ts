@@ -1,86 +1,166 @@
 import { expect, test } from 'vitest'
-import { unknown, type GroupObservation, type NodeObservation, type PeerObservation, type Reading } from '../observation'
+import {
+  unknown,
+  type GroupObservation,
+  type NodeObservation,
+  type PeerObservation,
+  type Reading,
+} from '../observation'
 import { answered, expecting, momentOf, NOW, peer, silent } from './cluster.fixture'
 import { DEFAULT_THRESHOLDS, derive, eventsBetween, say, type Thresholds } from './index'
 
-function member(id: string, follows: string | null, timeline = 2, more: Partial<GroupObservation> = {}): NodeObservation {
-  const said = answered(id, { rule: 'primary', role: follows === id ? 'primary' : 'standby', leader: follows, fence: { kind: 'pg-timeline', value: BigInt(timeline) } })
-  return { ...said, groups: said.groups.map((group) => ({ ...group, members: unknown('not-reported'), failover: 'manual', ...more })) }
+function member(
+  id: string,
+  follows: string | null,
+  timeline = 2,
+  more: Partial<GroupObservation> = {},
+): NodeObservation {
+  const said = answered(id, {
+    rule: 'primary',
+    role: follows === id ? 'primary' : 'standby',
+    leader: follows,
+    fence: { kind: 'pg-timeline', value: BigInt(timeline) },
+  })
+  return {
+    ...said,
+    groups: said.groups.map((group) => ({ ...group, members: unknown('not-reported'), failover: 'manual', ...more })),
+  }
 }
 
 function seen(observations: readonly NodeObservation[], thresholds?: Thresholds) {
-  const { state, sentence, issues, margin } = derive(momentOf(observations, expecting(observations.map(({ nodeId }) => nodeId))), NOW, thresholds)
+  const { state, sentence, issues, margin } = derive(
+    momentOf(observations, expecting(observations.map(({ nodeId }) => nodeId))),
+    NOW,
+    thresholds,
+  )
   return { state, text: say(sentence), codes: issues.map(({ code }) => code), canLose: margin.canLose, issues }
 }
 
 test('standbys follow directly or through each other', () => {
   expect(seen([member('n1', 'n1'), member('n2', 'n1'), member('n3', 'n2')])).toMatchObject({
-    state: 'quorate', codes: [], text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow; can lose 2. Failover is manual.',
+    state: 'quorate',
+    codes: [],
+    text: 'Writes go on. n1 leads (timeline 2). 2 standbys follow; can lose 2. Failover is manual.',
   })
 })
 
 test('a standby that is away is one issue', () => {
-  expect(seen([member('n1', 'n1'), member('n2', 'n1'), silent('n3')])).toMatchObject({ state: 'at-risk', codes: ['node-failed'], canLose: 1 })
+  expect(seen([member('n1', 'n1'), member('n2', 'n1'), silent('n3')])).toMatchObject({
+    state: 'at-risk',
+    codes: ['node-failed'],
+    canLose: 1,
+  })
 })
 
 test('without its primary nothing is written, however many standbys answer', () => {
   expect(seen([silent('n1', 'refused'), member('n2', null), member('n3', 'n1')])).toMatchObject({
-    state: 'no-quorum', codes: ['node-failed', 'no-leader'], text: 'Writes have stopped. No member is primary, and nothing promotes a standby. n1 refuses connections.',
+    state: 'no-quorum',
+    codes: ['node-failed', 'no-leader'],
+    text: 'Writes have stopped. No member is primary, and nothing promotes a standby. n1 refuses connections.',
   })
 })
 
 test('synchronous standbys bound the margin, and stop writes when too few can confirm', () => {
   const waiting = (...among: string[]) => member('n1', 'n1', 2, { waitsFor: { count: 1, among } })
-  expect(seen([waiting('n2'), member('n2', 'n1'), member('n3', 'n1')])).toMatchObject({ canLose: 0, text: expect.stringContaining('2 standbys follow; every commit waits for n2.') as string })
+  expect(seen([waiting('n2'), member('n2', 'n1'), member('n3', 'n1')])).toMatchObject({
+    canLose: 0,
+    text: expect.stringContaining('2 standbys follow; every commit waits for n2.') as string,
+  })
   expect(seen([waiting(), silent('n2'), member('n3', 'n1')])).toMatchObject({
-    state: 'no-quorum', codes: ['node-failed', 'quorum-lost'], text: 'Writes have stopped. Every commit of n1 waits for 1 standby, and 0 can confirm. n2 is silent.',
+    state: 'no-quorum',
+    codes: ['node-failed', 'quorum-lost'],
+    text: 'Writes have stopped. Every commit of n1 waits for 1 standby, and 0 can confirm. n2 is silent.',
   })
 })
 
 test('a primary whose commits wait is still the primary', () => {
-  const confirmedBy = (...among: string[]) => momentOf([member('n1', 'n1', 2, { waitsFor: { count: 1, among } }), member('n2', 'n1'), member('n3', 'n1')])
-  expect(derive(confirmedBy(), NOW)).toMatchObject({ state: 'no-quorum', leader: { value: 'n1' }, fence: { value: { value: 2n } } })
+  const confirmedBy = (...among: string[]) =>
+    momentOf([member('n1', 'n1', 2, { waitsFor: { count: 1, among } }), member('n2', 'n1'), member('n3', 'n1')])
+  expect(derive(confirmedBy(), NOW)).toMatchObject({
+    state: 'no-quorum',
+    leader: { value: 'n1' },
+    fence: { value: { value: 2n } },
+  })
   expect(eventsBetween(confirmedBy('n2'), confirmedBy()).map(({ kind }) => kind)).not.toContain('leader-lost')
 })
 
 test('if no member answers, the alert does not guess how many are needed', () => {
   const { issues } = seen(['n1', 'n2', 'n3'].map((id) => silent(id, 'refused')))
-  expect(issues.filter(({ code }) => code === 'quorum-lost').map(({ sentence }) => say(sentence))).toEqual(['Quorum lost. None of 3 members answers. Writes have stopped.'])
+  expect(issues.filter(({ code }) => code === 'quorum-lost').map(({ sentence }) => say(sentence))).toEqual([
+    'Quorum lost. None of 3 members answers. Writes have stopped.',
+  ])
 })
 
 test('members that ask for credentials are not said to have given no answer', () => {
-  expect(seen([silent('n1', 'auth-failed'), silent('n2', 'auth-failed')]).text).toBe('Unknown. n1, n2 ask for valid credentials.')
+  expect(seen([silent('n1', 'auth-failed'), silent('n2', 'auth-failed')]).text).toBe(
+    'Unknown. n1, n2 ask for valid credentials.',
+  )
 })
 
 test('an old primary that takes writes again is named, although a standby still follows it', () => {
   const { text, codes } = seen([member('n1', 'n1', 1), member('n2', 'n2'), member('n3', 'n1', 1)])
-  expect(text).toBe('Split brain. n1, n2 each take writes as primary. n1 is still in timeline 1, which timeline 2 has replaced.')
+  expect(text).toBe(
+    'Split brain. n1, n2 each take writes as primary. n1 is still in timeline 1, which timeline 2 has replaced.',
+  )
   expect(codes).toEqual(['two-primaries', 'standby-astray'])
 })
 
 test('a standby on a dead timeline has words of its own', () => {
-  expect(seen([member('n1', null, 1), member('n2', 'n2'), member('n3', 'n2')]).text).toContain('n1 is left behind in timeline 1; n2 writes in timeline 2.')
+  expect(seen([member('n1', null, 1), member('n2', 'n2'), member('n3', 'n2')]).text).toContain(
+    'n1 is left behind in timeline 1; n2 writes in timeline 2.',
+  )
 })
 
 test('a standby that cannot be asked is named on the word of its primary', () => {
-  expect(seen([member('n1', 'n1', 2, { peers: [{ ...peer('x', 0), name: 'db9' }] })]).text).toContain('It feeds db9, whose address is not known.')
+  expect(seen([member('n1', 'n1', 2, { peers: [{ ...peer('x', 0), name: 'db9' }] })]).text).toContain(
+    'It feeds db9, whose address is not known.',
+  )
 })
 
 test('each standby is measured by the member that feeds it, also one that cannot be asked', () => {
   const last = peer('x', 0).position
   const feeding = (id: string, follows: string, ...peers: PeerObservation[]) => member(id, follows, 2, { peers })
-  const stranger: PeerObservation = { ...peer('x', 30), name: 'db9', sync: 'quorum', stages: { sent: last, applied: peer('x', 30).position } }
-  expect(derive(momentOf([feeding('n1', 'n1', peer('n2', 1), stranger), feeding('n2', 'n1', peer('n3', 7)), member('n3', 'n2')]), NOW).lag).toMatchObject([
-    { nodeId: 'n2', by: 'n1', entries: 1n }, { nodeId: 'n3', by: 'n2', entries: 7n }, { name: 'db9', by: 'n1', sync: 'quorum', behind: { sent: 0n, applied: 30n } },
+  const stranger: PeerObservation = {
+    ...peer('x', 30),
+    name: 'db9',
+    sync: 'quorum',
+    stages: { sent: last, applied: peer('x', 30).position },
+  }
+  expect(
+    derive(
+      momentOf([feeding('n1', 'n1', peer('n2', 1), stranger), feeding('n2', 'n1', peer('n3', 7)), member('n3', 'n2')]),
+      NOW,
+    ).lag,
+  ).toMatchObject([
+    { nodeId: 'n2', by: 'n1', entries: 1n },
+    { nodeId: 'n3', by: 'n2', entries: 7n },
+    { name: 'db9', by: 'n1', sync: 'quorum', behind: { sent: 0n, applied: 30n } },
   ])
 })
 
 test('a reading is an issue beyond the limit of its rule, once for the whole cluster, and never of a member that is away', () => {
-  const engineRules = { 'e.kept': { severity: 'warning', limit: { value: 1_024, unit: 'bytes' } }, 'e.paused': { severity: 'info', limit: null } } as const
-  const readings: Reading[] = [{ rule: 'e.kept', value: 3_072, subject: 'a' }, { rule: 'e.kept', value: 1_024, subject: 'b' }, { rule: 'e.kept', value: 9_999, about: 'n3' }, { rule: 'e.off' }]
+  const engineRules = {
+    'e.kept': { severity: 'warning', limit: { value: 1_024, unit: 'bytes' } },
+    'e.paused': { severity: 'info', limit: null },
+  } as const
+  const readings: Reading[] = [
+    { rule: 'e.kept', value: 3_072, subject: 'a' },
+    { rule: 'e.kept', value: 1_024, subject: 'b' },
+    { rule: 'e.kept', value: 9_999, about: 'n3' },
+    { rule: 'e.off' },
+  ]
   const paused: Reading = { rule: 'e.paused', about: null }
-  const { issues } = seen([{ ...member('n1', 'n1'), readings: [...readings, paused] }, { ...member('n2', 'n1'), readings: [paused] }, silent('n3')], { ...DEFAULT_THRESHOLDS, engineRules })
+  const { issues } = seen(
+    [
+      { ...member('n1', 'n1'), readings: [...readings, paused] },
+      { ...member('n2', 'n1'), readings: [paused] },
+      silent('n3'),
+    ],
+    { ...DEFAULT_THRESHOLDS, engineRules },
+  )
   expect(issues).toMatchObject([
-    { code: 'node-failed' }, { code: 'e.kept', nodeId: 'n1', sentence: { parameters: { subject: 'a', value: '3 KiB', limit: '1 KiB' } } }, { code: 'e.paused', by: ['n1', 'n2'] },
+    { code: 'node-failed' },
+    { code: 'e.kept', nodeId: 'n1', sentence: { parameters: { subject: 'a', value: '3 KiB', limit: '1 KiB' } } },
+    { code: 'e.paused', by: ['n1', 'n2'] },
   ])
 })

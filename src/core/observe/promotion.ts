@@ -10,12 +10,21 @@ export const isFault = ({ reason }: Ineligibility): boolean => FAULT_REASONS.som
 
 /** By member. An intended reason outweighs a fault: a delayed standby is meant to lag. */
 export function ineligibleIn({ voices, reign, moment }: Survey): ReadonlyMap<string, Ineligibility> {
-  if (reign === null || (moment.ineligible === undefined && voices.every(({ group }) => group?.ineligible === undefined))) return NONE
-  const reports = [...voices.flatMap(({ group }) => group?.ineligible ?? []), ...(moment.ineligible ?? [])].filter(({ memberId }) => memberId !== reign.leaderId && reign.agreeing.has(memberId)).toReversed()
+  if (
+    reign === null ||
+    (moment.ineligible === undefined && voices.every(({ group }) => group?.ineligible === undefined))
+  )
+    return NONE
+  const reports = [...voices.flatMap(({ group }) => group?.ineligible ?? []), ...(moment.ineligible ?? [])]
+    .filter(({ memberId }) => memberId !== reign.leaderId && reign.agreeing.has(memberId))
+    .toReversed()
   return new Map([...reports, ...reports.filter((each) => !isFault(each))].map((each) => [each.memberId, each]))
 }
 
-const wordsOf = ({ reason, setting }: Ineligibility): Sentence['parameters'] => ({ reasonKey: `ineligible.${reason}`, setting })
+const wordsOf = ({ reason, setting }: Ineligibility): Sentence['parameters'] => ({
+  reasonKey: `ineligible.${reason}`,
+  setting,
+})
 
 /** One sentence for each reason, with the members that it holds for. */
 export function ineligibleInWords(survey: Survey): Sentence[] {
@@ -32,11 +41,24 @@ export function ineligibleInWords(survey: Survey): Sentence[] {
 }
 
 export function cannotTakeOver({ survey }: { readonly survey: Survey }): HealthIssue[] {
-  const reporters = (why: Ineligibility): string[] => survey.voices.flatMap(({ id, group }) => (group?.ineligible?.includes(why) ? [id] : []))
-  return [...ineligibleIn(survey).values()].filter(isFault).map((why) => ({
-    key: `cannot-take-over:${why.memberId}`, code: 'cannot-take-over', severity: 'warning', clusterId: survey.moment.clusterId, nodeId: why.memberId, isEffect: true,
-    by: reporters(why).length > 0 ? reporters(why) : [CONSOLE],
-    sentence: sentence('margin.ineligible', { names: survey.byId.get(why.memberId)?.name ?? why.memberId, count: 1, ...wordsOf(why) }),
-    cause: `cause.ineligible.${why.reason}`, advice: `advice.ineligible.${why.reason}`,
-  }))
+  const reporters = (why: Ineligibility): string[] =>
+    survey.voices.flatMap(({ id, group }) => (group?.ineligible?.includes(why) ? [id] : []))
+  return [...ineligibleIn(survey).values()]
+    .filter(isFault)
+    .map((why) => ({
+      key: `cannot-take-over:${why.memberId}`,
+      code: 'cannot-take-over',
+      severity: 'warning',
+      clusterId: survey.moment.clusterId,
+      nodeId: why.memberId,
+      isEffect: true,
+      by: reporters(why).length > 0 ? reporters(why) : [CONSOLE],
+      sentence: sentence('margin.ineligible', {
+        names: survey.byId.get(why.memberId)?.name ?? why.memberId,
+        count: 1,
+        ...wordsOf(why),
+      }),
+      cause: `cause.ineligible.${why.reason}`,
+      advice: `advice.ineligible.${why.reason}`,
+    }))
 }

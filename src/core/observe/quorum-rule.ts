@@ -5,13 +5,21 @@ import { AllQuorum, ByzantineQuorum, MajorityQuorum } from '../quorum'
 export function quorumSize(rule: QuorumRule, voters: readonly string[]): number {
   if (typeof rule === 'object') return Math.max(rule.read, rule.write)
   if (rule === 'primary') return 1
-  return new { majority: MajorityQuorum, 'last-view': MajorityQuorum, byzantine: ByzantineQuorum, all: AllQuorum }[rule](voters).size
+  return new { majority: MajorityQuorum, 'last-view': MajorityQuorum, byzantine: ByzantineQuorum, all: AllQuorum }[
+    rule
+  ](voters).size
 }
 
 /** The same by number. */
-export const quorumSizeOf = (rule: QuorumRule, voters: number): number => quorumSize(rule, Array.from({ length: voters }, (_, i) => String(i)))
+export const quorumSizeOf = (rule: QuorumRule, voters: number): number =>
+  quorumSize(
+    rule,
+    Array.from({ length: voters }, (_, i) => String(i)),
+  )
 
 /** How many of `voters` members may fail, or by the Byzantine rule lie, while the others go on. */
 export function failuresTolerated(rule: QuorumRule, voters: number): number {
-  return rule === 'byzantine' ? Math.max(0, Math.floor((voters - 1) / 3)) : Math.max(0, voters - quorumSizeOf(rule, voters))
+  return rule === 'byzantine'
+    ? Math.max(0, Math.floor((voters - 1) / 3))
+    : Math.max(0, voters - quorumSizeOf(rule, voters))
 }

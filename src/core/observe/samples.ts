@@ -9,11 +9,12 @@ import type { ClusterDerivation, Sample } from './types'
 const SLOTS_CHARTED_MAX = 16
 
 /** Of a silent peer a member repeats what it knew last. That is no measurement: charts show a gap. */
-const isSilent = ({ silentForMs }: { readonly silentForMs: Measured<number> }): boolean => knownOr(silentForMs, 0) > DEFAULT_THRESHOLDS.staleAfterMs
+const isSilent = ({ silentForMs }: { readonly silentForMs: Measured<number> }): boolean =>
+  knownOr(silentForMs, 0) > DEFAULT_THRESHOLDS.staleAfterMs
 
 /**
- * The figures of one observation, for history. What is unknown gives no sample at all. Positions above 2^53 lose precision
- * in charts; the recorded observations keep them whole.
+ * The figures of one observation, for history. What is unknown gives no sample at all. Positions above 2^53 lose
+ * precision in charts; the recorded observations keep them whole.
  */
 export function samplesOf(observation: NodeObservation): Sample[] {
   const { nodeId, atMs } = observation
@@ -28,7 +29,8 @@ export function samplesOf(observation: NodeObservation): Sample[] {
   put('rtt-ms', observation.rttMs)
   put('storage-bytes', observation.storage.usedBytes)
   for (const name of VITAL_NAMES) put(name, observation.vitals?.[name])
-  for (const [name, value] of Object.entries(observation.metrics ?? {})) if (Number.isFinite(value)) put(name as MetricName, value)
+  for (const [name, value] of Object.entries(observation.metrics ?? {}))
+    if (Number.isFinite(value)) put(name as MetricName, value)
   const group = mainGroup(observation)
   if (group !== null) {
     put('epoch', isUnknown(group.fence) ? group.fence : group.fence.value)
@@ -37,7 +39,8 @@ export function samplesOf(observation: NodeObservation): Sample[] {
     position('applied-index', group.log.applied)
     put('updates-on-one-disk', group.store?.onlyHere.updates)
     put('open-conflicts', group.store?.conflicts.open)
-    for (const { name, keptBytes } of group.slots?.slice(0, SLOTS_CHARTED_MAX) ?? []) put('slot-kept-bytes', keptBytes, name)
+    for (const { name, keptBytes } of group.slots?.slice(0, SLOTS_CHARTED_MAX) ?? [])
+      put('slot-kept-bytes', keptBytes, name)
     for (const peer of group.peers) {
       put('silent-ms', peer.lag.silentForMs, peer.id)
       if (isSilent(peer.lag)) continue
@@ -50,17 +53,26 @@ export function samplesOf(observation: NodeObservation): Sample[] {
     if (link.connected !== false && !isSilent(link)) put('link-rtt-ms', link.rttMs, link.peerId)
     put('link-bytes-per-second', link.bytesPerSecond, link.peerId)
     const kinds = Object.values(link.messagesPerSecond)
-    if (kinds.length > 0) put('link-messages-per-second', kinds.reduce((sum, rate) => sum + rate, 0), link.peerId)
+    if (kinds.length > 0)
+      put(
+        'link-messages-per-second',
+        kinds.reduce((sum, rate) => sum + rate, 0),
+        link.peerId,
+      )
   }
   return samples
 }
 
-const LAG_METRICS = [['entries', 'lag-entries'], ['bytes', 'lag-bytes'], ['seconds', 'lag-seconds']] as const
+const LAG_METRICS = [
+  ['entries', 'lag-entries'],
+  ['bytes', 'lag-bytes'],
+  ['seconds', 'lag-seconds'],
+] as const
 
 /**
- * Lag that has no place in one observation: it is computed from two members' words (etcd), or a member has several groups. Charts know members and
- * not groups, so they get the largest lag between two members in any group that is shown. As with reported lag, `nodeId` is the leader and `peerId`
- * the follower. Call it once per change of the moment.
+ * Lag that has no place in one observation: it is computed from two members' words (etcd), or a member has several
+ * groups. Charts know members and not groups, so they get the largest lag between two members in any group that is
+ * shown. As with reported lag, `nodeId` is the leader and `peerId` the follower. Call it once per change of the moment.
  */
 export function samplesOfLag({ totals, groups, lag: ofOne }: ClusterDerivation): Sample[] {
   const inSeveral = new Set(totals?.members.flatMap(({ nodeId, groups: count }) => (count > 1 ? [nodeId] : [])))
@@ -69,7 +81,8 @@ export function samplesOfLag({ totals, groups, lag: ofOne }: ClusterDerivation):
     if (lag.basis !== 'self-report-difference' && (!inSeveral.has(lag.by) || isSilent(lag))) continue
     for (const [unit, metric] of LAG_METRICS) {
       const [value, key] = [lag[unit], `${metric} ${lag.by} ${lag.nodeId}`]
-      if (!isUnknown(value) && Number(value) > (largest.get(key)?.value ?? -Infinity)) largest.set(key, { nodeId: lag.by, peerId: lag.nodeId, metric, atMs: lag.atMs, value: Number(value) })
+      if (!isUnknown(value) && Number(value) > (largest.get(key)?.value ?? -Infinity))
+        largest.set(key, { nodeId: lag.by, peerId: lag.nodeId, metric, atMs: lag.atMs, value: Number(value) })
     }
   }
   return [...largest.values()]

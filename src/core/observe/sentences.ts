@@ -1,9 +1,11 @@
 /**
- * Every sentence that derivations and alerts can say, with its parameters: the checklist for catalogues in other languages.
+ * Every sentence that derivations and alerts can say, with its parameters: the checklist for catalogues in other
+ * languages.
  *
  * A parameter whose name ends in `Key` holds another key of this table, to be put into words first with the same
- * parameters. One that ends in `AtMs` is a time of day; any other that ends in `Ms` is a duration, to be written as people do ("12 s").
- * Numbers that decide between singular and plural come as numbers. A fence travels as text, for it may exceed 2^53.
+ * parameters. One that ends in `AtMs` is a time of day; any other that ends in `Ms` is a duration, to be written as
+ * people do ("12 s"). Numbers that decide between singular and plural come as numbers. A fence travels as text, for it
+ * may exceed 2^53.
  */
 import { CLAIM_SENTENCES } from './claim-sentences'
 import { GROUP_SENTENCES } from './group-sentences'

@@ -10,14 +10,23 @@ type Rule = Pick<StoreDerivation, 'read' | 'write'>
 
 const untold = ({ answering }: Voice) => unknown(answering ? 'not-reported' : 'unreachable')
 
-const hears = (survey: Survey, id: string, other: string): boolean => survey.byId.get(other)?.answering === true && !isCutBetween(survey, id, other)
+const hears = (survey: Survey, id: string, other: string): boolean =>
+  survey.byId.get(other)?.answering === true && !isCutBetween(survey, id, other)
 
 function pairOf(survey: Survey, from: Voice, to: Voice): PairLag {
   const none = untold(from)
   // Nobody has counted what a member lacks that lost its disk.
   const told = to.group?.refill === undefined ? from.group?.peers.find(({ id }) => id === to.id)?.lag : undefined
   const { entries = none, bytes = none, seconds = none, silentForMs = none } = told ?? {}
-  return { from: from.id, to: to.id, entries, bytes, seconds, silentForMs, isHeard: hears(survey, from.id, to.id) && knownOr(silentForMs, 0) <= survey.thresholds.staleAfterMs }
+  return {
+    from: from.id,
+    to: to.id,
+    entries,
+    bytes,
+    seconds,
+    silentForMs,
+    isHeard: hears(survey, from.id, to.id) && knownOr(silentForMs, 0) <= survey.thresholds.staleAfterMs,
+  }
 }
 
 /** Under load somebody has always yet to confirm something. That holds nothing up as long as it is heard. */
@@ -27,19 +36,36 @@ function heldUpIn(survey: Survey): StoreDerivation['heldUp'] {
     const { updates = 0, waitsFor = [] } = group?.store?.kept ?? {}
     return waitsFor.filter((other) => updates > 0 && !hears(survey, id, other)).map((other) => ({ other, updates }))
   })
-  return waits.length === 0 ? null : { by: [...new Set(waits.map(({ other }) => other))].sort(), updates: Math.max(...waits.map(({ updates }) => updates)) }
+  return waits.length === 0
+    ? null
+    : {
+        by: [...new Set(waits.map(({ other }) => other))].sort(),
+        updates: Math.max(...waits.map(({ updates }) => updates)),
+      }
 }
 
-export const conflictsIn = ({ voters }: Survey): number => voters.reduce((most, { group }) => Math.max(most, group?.store?.conflicts.open ?? 0), 0)
+export const conflictsIn = ({ voters }: Survey): number =>
+  voters.reduce((most, { group }) => Math.max(most, group?.store?.conflicts.open ?? 0), 0)
 
 export function storeOf(survey: Survey, { read, write }: Rule): StoreDerivation {
   const { voters } = survey
   // Members count on copies that went with a disk.
-  const hasLostDisk = voters.some(({ group, observation }) => group?.refill !== undefined || observation?.reachability === 'damaged')
+  const hasLostDisk = voters.some(
+    ({ group, observation }) => group?.refill !== undefined || observation?.reachability === 'damaged',
+  )
   return {
-    read, write, conflicts: conflictsIn(survey), heldUp: heldUpIn(survey),
+    read,
+    write,
+    conflicts: conflictsIn(survey),
+    heldUp: heldUpIn(survey),
     pairs: voters.flatMap((from) => voters.filter((to) => to !== from).map((to) => pairOf(survey, from, to))),
-    onOneDisk: voters.map((voice) => ({ nodeId: voice.id, ...((hasLostDisk ? null : voice.group?.store?.onlyHere) ?? { updates: untold(voice), oldestForMs: untold(voice) }) })),
+    onOneDisk: voters.map((voice) => ({
+      nodeId: voice.id,
+      ...((hasLostDisk ? null : voice.group?.store?.onlyHere) ?? {
+        updates: untold(voice),
+        oldestForMs: untold(voice),
+      }),
+    })),
   }
 }
 
@@ -48,10 +74,13 @@ export function whoTakesWrites(survey: Survey, rule: Rule): Sentence {
   const writing = sides.filter(({ length }) => length >= rule.write)
   if (writing.length > 1 && writing.length === sides.length) return sentence('leads.each-side')
   if (writing.length > 0) return about('leads.some-sides', writing.flat())
-  return survey.needed === 1 ? sentence('leads.any') : sentence('leads.quorums', { ...rule, voters: survey.voters.length })
+  return survey.needed === 1
+    ? sentence('leads.any')
+    : sentence('leads.quorums', { ...rule, voters: survey.voters.length })
 }
 
-export const tooFewFor = (survey: Survey, rule: Rule): Sentence => sentence('waits.quorums', { ...rule, agreeing: agreeingIn(survey).size, voters: survey.voters.length })
+export const tooFewFor = (survey: Survey, rule: Rule): Sentence =>
+  sentence('waits.quorums', { ...rule, agreeing: agreeingIn(survey).size, voters: survey.voters.length })
 
 /** What members that no longer answer held alone at their last answer. */
 export function strandedUpdates({ voters }: Survey, lastAnswers: ReadonlyMap<string, NodeObservation>): Sentence[] {
@@ -60,11 +89,17 @@ export function strandedUpdates({ voters }: Survey, lastAnswers: ReadonlyMap<str
     const updates = knownOr((said && mainGroup(said)?.store?.onlyHere.updates) ?? 0, 0)
     return updates > 0 ? [{ name, updates }] : []
   })
-  return holders.length === 0 ? [] : [about('store.stranded', holders, { count: holders.reduce((sum, { updates }) => sum + updates, 0) })]
+  return holders.length === 0
+    ? []
+    : [about('store.stranded', holders, { count: holders.reduce((sum, { updates }) => sum + updates, 0) })]
 }
 
 /** While all is well, updates are on one disk only for an instant, which is not worth a sentence. */
 export function storeNews(survey: Survey, isWhole: boolean): Sentence[] {
-  const alone = isWhole ? 0 : survey.voters.reduce((sum, { group }) => sum + knownOr(group?.store?.onlyHere.updates ?? 0, 0), 0)
-  return Object.entries({ 'store.on-one-disk': alone, 'store.conflicts': conflictsIn(survey) }).flatMap(([key, count]) => (count > 0 ? [sentence(key, { count })] : []))
+  const alone = isWhole
+    ? 0
+    : survey.voters.reduce((sum, { group }) => sum + knownOr(group?.store?.onlyHere.updates ?? 0, 0), 0)
+  return Object.entries({ 'store.on-one-disk': alone, 'store.conflicts': conflictsIn(survey) }).flatMap(
+    ([key, count]) => (count > 0 ? [sentence(key, { count })] : []),
+  )
 }

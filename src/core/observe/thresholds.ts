@@ -17,7 +17,10 @@ export const DEFAULT_THRESHOLDS: Thresholds = {
   clockOffsetMs: 1_000,
 }
 
-/** For members that are asked this often: an answer is stale after six polls have brought nothing newer, and never sooner than after three seconds. */
+/**
+ * For members that are asked this often: an answer is stale after six polls have brought nothing newer, and never
+ * sooner than after three seconds.
+ */
 export function thresholdsFor(pollIntervalMs: number): Thresholds {
   return { ...DEFAULT_THRESHOLDS, staleAfterMs: Math.max(DEFAULT_THRESHOLDS.staleAfterMs, 6 * pollIntervalMs) }
 }

@@ -1,5 +1,23 @@
-/** What the pure derivations make of a ClusterMoment. Screens, alerts and the command line show these and derive nothing else. */
-import type { Claim, EngineRuleCode, Fence, GroupKind, Lag, Measured, Position, Reachability, Role, Route, Stage, StoreObservation, SyncState, Writes } from '../observation'
+/**
+ * What the pure derivations make of a ClusterMoment. Screens, alerts and the command line show these and derive nothing
+ * else.
+ */
+import type {
+  Claim,
+  EngineRuleCode,
+  Fence,
+  GroupKind,
+  Lag,
+  Measured,
+  Position,
+  Reachability,
+  Role,
+  Route,
+  Stage,
+  StoreObservation,
+  SyncState,
+  Writes,
+} from '../observation'
 import type { MetricName } from './metrics'
 import type { ShardsDerivation } from './shards/types'
 
@@ -9,20 +27,28 @@ import type { ShardsDerivation } from './shards/types'
  * unknown: too little was heard to say.
  */
 export type MemberState = 'quorate' | 'at-risk' | 'no-quorum' | 'starting' | 'stopped' | 'unknown'
-/** behind: the console is late with reading what the members say, so what it knows is old. It says nothing about the members. */
+/**
+ * behind: the console is late with reading what the members say, so what it knows is old. It says nothing about the
+ * members.
+ */
 export type ClusterState = MemberState | 'behind'
 
 /**
- * needs-you: writes have stopped, or one more loss stops them and the cluster is worse than it was built · watch: it is worse than it was built in
- * any other way · well: as built, or stopped on purpose.
+ * needs-you: writes have stopped, or one more loss stops them and the cluster is worse than it was built · watch: it is
+ * worse than it was built in any other way · well: as built, or stopped on purpose.
  */
 export type Need = 'needs-you' | 'watch' | 'well'
 
-/** A state in words: a message key with its parameters, told in the user's language by the screen, in English by words.ts. */
+/**
+ * A state in words: a message key with its parameters, told in the user's language by the screen, in English by
+ * words.ts.
+ */
 export interface Sentence {
   readonly key: string
   readonly parameters: Readonly<Record<string, string | number>>
-  /** Sentences that follow it. Of a cluster: this one says whether writes go on, these say who leads and what is wrong. */
+  /**
+   * Sentences that follow it. Of a cluster: this one says whether writes go on, these say who leads and what is wrong.
+   */
   readonly rest?: readonly Sentence[]
 }
 
@@ -35,7 +61,10 @@ export interface QuorumMargin {
   /** How many of those that agree have broken the protocol at least, by the word of others. */
   readonly faulty: number
   readonly needed: number
-  /** How many more voters may fail before writes stop; negative where quorum is already lost; null where it is not known. Only members that can take over count. */
+  /**
+   * How many more voters may fail before writes stop; negative where quorum is already lost; null where it is not
+   * known. Only members that can take over count.
+   */
   readonly canLose: number | null
   /** Members or failure domains whose loss alone would stop writes. */
   readonly critical: readonly string[]
@@ -92,7 +121,12 @@ export interface MatrixCell {
 
 export interface DisagreementMatrix {
   readonly columns: readonly MatrixColumn[]
-  readonly rows: readonly { readonly nodeId: string; readonly name: string; readonly stale: boolean; readonly cells: readonly MatrixCell[] }[]
+  readonly rows: readonly {
+    readonly nodeId: string
+    readonly name: string
+    readonly stale: boolean
+    readonly cells: readonly MatrixCell[]
+  }[]
 }
 
 export interface Disagreement {
@@ -108,13 +142,19 @@ export interface FollowerLag {
   readonly by: string
   readonly atMs: number
   readonly stage: Stage
-  /** How it was found: told by the leader, computed by the server, or the difference of what two members say of themselves. */
+  /**
+   * How it was found: told by the leader, computed by the server, or the difference of what two members say of
+   * themselves.
+   */
   readonly basis: Lag['basis']
   readonly entries: Measured<bigint>
   readonly bytes: Measured<bigint>
   readonly seconds: Measured<number>
   readonly silentForMs: Measured<number>
-  /** Entries, or bytes where entries are not known, per second by which the lag grows (positive) or shrinks; from earlier moments where given. */
+  /**
+   * Entries, or bytes where entries are not known, per second by which the lag grows (positive) or shrinks; from
+   * earlier moments where given.
+   */
   readonly trendPerSecond: Measured<number>
   /** When it will have caught up at the present trend. */
   readonly etaSeconds: Measured<number>
@@ -136,11 +176,42 @@ export interface LogPositions {
 }
 
 export type IssueCode =
-  | 'data-lost' | 'node-failed' | 'member-damaged' | 'link-failed' | 'high-latency' | 'low-availability' | 'no-leader' | 'members-disagree'
-  | 'quorum-at-risk' | 'quorum-lost' | 'replication-lag' | 'engine-alarm' | 'misbehaviour' | 'host-away' | 'host-disk' | 'host-memory' | 'host-cpu' | 'host-clock'
-  | 'leader-changes' | 'slow-disk' | 'quota' | 'certificate-expiry' | 'clock-offset' | 'two-primaries' | 'standby-astray' | EngineRuleCode
-  | 'not-observed' | 'cannot-take-over' | 'canary-refused' | 'canary-failed' | 'dependency-down'
-  | 'transaction-in-doubt' | 'saga-stuck' | 'move-waits' | 'move-taken-back' | 'group-over-bound'
+  | 'data-lost'
+  | 'node-failed'
+  | 'member-damaged'
+  | 'link-failed'
+  | 'high-latency'
+  | 'low-availability'
+  | 'no-leader'
+  | 'members-disagree'
+  | 'quorum-at-risk'
+  | 'quorum-lost'
+  | 'replication-lag'
+  | 'engine-alarm'
+  | 'misbehaviour'
+  | 'host-away'
+  | 'host-disk'
+  | 'host-memory'
+  | 'host-cpu'
+  | 'host-clock'
+  | 'leader-changes'
+  | 'slow-disk'
+  | 'quota'
+  | 'certificate-expiry'
+  | 'clock-offset'
+  | 'two-primaries'
+  | 'standby-astray'
+  | EngineRuleCode
+  | 'not-observed'
+  | 'cannot-take-over'
+  | 'canary-refused'
+  | 'canary-failed'
+  | 'dependency-down'
+  | 'transaction-in-doubt'
+  | 'saga-stuck'
+  | 'move-waits'
+  | 'move-taken-back'
+  | 'group-over-bound'
 
 export type Severity = 'info' | 'warning' | 'critical'
 
@@ -186,9 +257,15 @@ export interface EngineLimit {
   readonly stopsWrites?: true
   /** While the rule is broken the cluster refuses some writes, such as those to one database. */
   readonly stopsSomeWrites?: true
-  /** While the rule is switched on, this shared issue is not raised: the rule has the engine's own cause and advice for it. */
+  /**
+   * While the rule is switched on, this shared issue is not raised: the rule has the engine's own cause and advice for
+   * it.
+   */
   readonly replaces?: IssueCode
-  /** A reading names an intended layout, such as a pooler in front. The summary repeats it, and it raises no alert. As `writesRefused`: the cluster is meant to be read-only. */
+  /**
+   * A reading names an intended layout, such as a pooler in front. The summary repeats it, and it raises no alert. As
+   * `writesRefused`: the cluster is meant to be read-only.
+   */
   readonly isLayout?: true
 }
 
@@ -236,7 +313,12 @@ export interface ConfigurationDerivation {
   /** How many members the cluster can lose while all take part. */
   readonly canLoseAsBuilt: number
   /** The configuration group; null if no member tells of it. */
-  readonly group: { readonly leaderId: string | null; readonly margin: QuorumMargin; readonly nodes: readonly TopologyNode[]; readonly matrix: DisagreementMatrix } | null
+  readonly group: {
+    readonly leaderId: string | null
+    readonly margin: QuorumMargin
+    readonly nodes: readonly TopologyNode[]
+    readonly matrix: DisagreementMatrix
+  } | null
 }
 
 /** How many updates that were written at `from` have not reached `to`, by the word of `from`. */
@@ -255,7 +337,10 @@ export interface StoreDerivation {
   readonly onOneDisk: readonly ({ readonly nodeId: string } & StoreObservation['onlyHere'])[]
   /** Keys with siblings, at the member that has most. */
   readonly conflicts: number
-  /** Members that are not heard, and for which others keep updates: at most `updates` each. Null if nobody holds up forgetting. */
+  /**
+   * Members that are not heard, and for which others keep updates: at most `updates` each. Null if nobody holds up
+   * forgetting.
+   */
   readonly heldUp: { readonly by: readonly string[]; readonly updates: number } | null
 }
 
@@ -286,12 +371,20 @@ export interface GroupBrief extends Omit<GroupDerivation, 'matrix' | 'positions'
   readonly kind: GroupKind
   readonly need: Need
   /** `role` is the member's own word. */
-  readonly members: readonly { readonly nodeId: string; readonly name: string; readonly role: Measured<Role>; readonly agrees: boolean }[]
+  readonly members: readonly {
+    readonly nodeId: string
+    readonly name: string
+    readonly role: Measured<Role>
+    readonly agrees: boolean
+  }[]
   /** What is wrong with it; null if nothing is. */
   readonly ailment: Sentence | null
 }
 
-/** stopped: takes no writes · edge: cannot lose a member · reduced: lacks a member, and can lose another · lagging: a member is over the limit of lag. */
+/**
+ * stopped: takes no writes · edge: cannot lose a member · reduced: lacks a member, and can lose another · lagging: a
+ * member is over the limit of lag.
+ */
 export const GROUP_CONDITIONS = ['stopped', 'edge', 'reduced', 'lagging', 'unknown'] as const
 export type GroupCondition = (typeof GROUP_CONDITIONS)[number]
 
@@ -301,10 +394,18 @@ export interface GroupTotals {
   readonly kinds: readonly { readonly kind: GroupKind; readonly total: number }[]
   readonly conditions: Readonly<Record<GroupCondition, number>>
   /** In how many groups each member is, how many it leads, and how many would stop or stay stopped without it. */
-  readonly members: readonly { readonly nodeId: string; readonly groups: number; readonly leads: number; readonly neededBy: number }[]
+  readonly members: readonly {
+    readonly nodeId: string
+    readonly groups: number
+    readonly leads: number
+    readonly neededBy: number
+  }[]
 }
 
-/** Of several groups the worst one that takes writes gives the leader, the margin and all else that is a group's own; the sentence speaks for all of them. */
+/**
+ * Of several groups the worst one that takes writes gives the leader, the margin and all else that is a group's own;
+ * the sentence speaks for all of them.
+ */
 export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'state'> {
   readonly clusterId: string
   /** As of when: earlier than asked for where the console had not heard that far. */
@@ -323,13 +424,19 @@ export interface ClusterDerivation extends Omit<GroupDerivation, 'groupId' | 'st
   readonly shards?: ShardsDerivation
 }
 
-/** Proof that acknowledged data is lost: from what members have said of their logs, or as a member tells it (`lackedBy`). */
+/**
+ * Proof that acknowledged data is lost: from what members have said of their logs, or as a member tells it
+ * (`lackedBy`).
+ */
 export type LostData = CountedLoss | { readonly nodeId: string; readonly leaderId: string }
 
 export interface CountedLoss {
   /** Whose word proves it. */
   readonly nodeId: string
-  /** The later leader that lacks what the member has committed; null where the member itself lacks what was on its own disk. */
+  /**
+   * The later leader that lacks what the member has committed; null where the member itself lacks what was on its own
+   * disk.
+   */
   readonly leaderId: string | null
   /** The reign of that leader; 0 without one. */
   readonly fence: bigint
@@ -366,9 +473,29 @@ export interface ClusterEvent {
   readonly clusterId: string
   readonly nodeId?: string
   readonly kind:
-    | 'leader-elected' | 'leader-lost' | 'election-started' | 'epoch-changed' | 'role-changed' | 'node-down' | 'node-up'
-    | 'member-added' | 'member-removed' | 'link-down' | 'link-up' | 'quorum-lost' | 'quorum-regained' | 'alarm-raised' | 'alarm-cleared'
-    | 'no-leader' | 'version-changed' | 'disagreement' | 'agreement' | 'misbehaviour' | 'data-lost' | 'groups-changed' | 'slots-moved'
+    | 'leader-elected'
+    | 'leader-lost'
+    | 'election-started'
+    | 'epoch-changed'
+    | 'role-changed'
+    | 'node-down'
+    | 'node-up'
+    | 'member-added'
+    | 'member-removed'
+    | 'link-down'
+    | 'link-up'
+    | 'quorum-lost'
+    | 'quorum-regained'
+    | 'alarm-raised'
+    | 'alarm-cleared'
+    | 'no-leader'
+    | 'version-changed'
+    | 'disagreement'
+    | 'agreement'
+    | 'misbehaviour'
+    | 'data-lost'
+    | 'groups-changed'
+    | 'slots-moved'
   readonly severity: Severity
   readonly sentence: Sentence
 }

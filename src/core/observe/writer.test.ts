@@ -4,12 +4,24 @@ import { answered, momentOf, NOW, silent } from './cluster.fixture'
 import { derive, eventsBetween, say, timelineOf } from './index'
 
 function member(id: string, follows: string | null, writer: number, atMs = NOW): NodeObservation {
-  const said = answered(id, { rule: 'primary', role: follows === id ? 'primary' : 'standby', leader: follows, fence: { kind: 'writer', value: BigInt(writer) }, atMs })
-  return { ...said, groups: said.groups.map((group) => ({ ...group, members: unknown('not-reported'), failover: 'manual' })) }
+  const said = answered(id, {
+    rule: 'primary',
+    role: follows === id ? 'primary' : 'standby',
+    leader: follows,
+    fence: { kind: 'writer', value: BigInt(writer) },
+    atMs,
+  })
+  return {
+    ...said,
+    groups: said.groups.map((group) => ({ ...group, members: unknown('not-reported'), failover: 'manual' })),
+  }
 }
 
 test('a higher number of the writer makes no primary the later one', () => {
-  const { sentence, topology } = derive(momentOf([member('n1', 'n1', 1), member('n2', 'n1', 1), member('n3', 'n3', 3)]), NOW)
+  const { sentence, topology } = derive(
+    momentOf([member('n1', 'n1', 1), member('n2', 'n1', 1), member('n3', 'n3', 3)]),
+    NOW,
+  )
   expect(say(sentence)).toBe('Split brain. n1, n3 each take writes as primary. Their data drifts apart.')
   expect(topology.nodes.filter(({ isDeposed }) => isDeposed)).toEqual([])
 })
@@ -21,8 +33,17 @@ test('a failover to a lower number is one event and one mark, and the first writ
     [silent('n3', 'refused', NOW + 200), member('n1', 'n1', 3, NOW + 200), member('n2', 'n1', 3, NOW + 200)],
     [silent('n3', 'refused', NOW + 300), member('n1', 'n1', 1, NOW + 300), member('n2', 'n1', 3, NOW + 300)],
   ].map((observations) => momentOf(observations, undefined, observations[0]?.atMs))
-  const told = stages.slice(1).map((moment, at) => eventsBetween(stages[at] ?? null, moment).filter(({ kind }) => /leader-|epoch/.test(kind)).map(({ sentence }) => say(sentence)))
+  const told = stages.slice(1).map((moment, at) =>
+    eventsBetween(stages[at] ?? null, moment)
+      .filter(({ kind }) => /leader-|epoch/.test(kind))
+      .map(({ sentence }) => say(sentence)),
+  )
   expect(told).toEqual([['n3 no longer takes writes.'], ['n1 takes writes as primary.'], []])
-  const { marks } = timelineOf(stages[0] ?? momentOf([]), stages.slice(1).flatMap(({ observations }) => observations), NOW, NOW + 400)
+  const { marks } = timelineOf(
+    stages[0] ?? momentOf([]),
+    stages.slice(1).flatMap(({ observations }) => observations),
+    NOW,
+    NOW + 400,
+  )
   expect(marks.map(({ kind, nodeId }) => `${kind} ${nodeId}`)).toEqual(['leader-lost n3', 'leader-elected n1'])
 })

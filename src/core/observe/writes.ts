@@ -23,16 +23,21 @@ export function refusingRule(survey: Survey): EngineRuleCode | undefined {
 }
 
 /** The leader refuses writes because the cluster is meant to be read-only. */
-export const isReadOnly = (survey: Survey): boolean => survey.quorum && survey.thresholds.engineRules?.[refusingRule(survey) ?? '']?.isLayout === true
+export const isReadOnly = (survey: Survey): boolean =>
+  survey.quorum && survey.thresholds.engineRules?.[refusingRule(survey) ?? '']?.isLayout === true
 
 export function doubtingRule(survey: Survey): EngineRuleCode | undefined {
   const groups = writersIn(survey).map(({ group }) => group)
-  return groups.every((group) => (group?.writesInDoubt ?? group?.writesRefused) !== undefined) ? groups.find((group) => group?.writesInDoubt !== undefined)?.writesInDoubt : undefined
+  return groups.every((group) => (group?.writesInDoubt ?? group?.writesRefused) !== undefined)
+    ? groups.find((group) => group?.writesInDoubt !== undefined)?.writesInDoubt
+    : undefined
 }
 
 /** In a view every commit waits for all members, so it is blocked if one of the silent ones hangs. */
 export const mayHang = ({ view, voters, unobserved }: Survey): readonly Voice[] =>
-  (view === null || view.doubtful === 0 ? [] : voters.filter(({ id, observation }) => observation?.reachability === 'timeout' && !unobserved.has(id)))
+  view === null || view.doubtful === 0
+    ? []
+    : voters.filter(({ id, observation }) => observation?.reachability === 'timeout' && !unobserved.has(id))
 
 function canaryIn({ voices }: Survey): (CanaryResult & { readonly member: Voice }) | null {
   const member = voices.find(({ answering, observation }) => answering && observation?.canary !== undefined)
@@ -45,7 +50,8 @@ export function writesOf(survey: Survey, state: MemberState, { faulty, voters, n
   if (state === 'unknown' && survey.rule === 'majority' && refusingRule(survey) !== undefined) return 'refused'
   if (state === 'unknown' || state === 'starting' || (faulty > 0 && faulty > voters - needed)) return 'unknown'
   const canary = canaryIn(survey)
-  if (refusingRule(survey) !== undefined || canary?.outcome === 'refused' || canary?.outcome === 'blocked') return 'refused'
+  if (refusingRule(survey) !== undefined || canary?.outcome === 'refused' || canary?.outcome === 'blocked')
+    return 'refused'
   if (canary?.outcome === 'confirmed' && survey.nowMs - canary.atMs <= CONFIRMED_FOR_MS) return 'accepted'
   return doubtingRule(survey) !== undefined || mayHang(survey).length > 0 ? 'unknown' : 'accepted'
 }
@@ -60,27 +66,54 @@ export function canaryIssues({ survey }: { readonly survey: Survey }): HealthIss
   const canary = canaryIn(survey)
   if (canary === null || canary.outcome === 'confirmed' || isReadOnly(survey)) return []
   const { id, name } = canary.member
-  const [code, severity] = canary.outcome === 'failed' ? (['canary-failed', 'warning'] as const) : (['canary-refused', 'critical'] as const)
-  return [{
-    key: code, code, severity, clusterId: survey.moment.clusterId, nodeId: id, by: [id], cause: `cause.canary.${canary.outcome}`, advice: `advice.canary.${canary.outcome}`,
-    sentence: sentence(`issue.canary.${canary.outcome}`, canary.outcome === 'blocked' ? { name, forMs: Math.max(0, survey.nowMs - canary.atMs) } : { name, error: canary.error }),
-  }]
+  const [code, severity] =
+    canary.outcome === 'failed' ? (['canary-failed', 'warning'] as const) : (['canary-refused', 'critical'] as const)
+  return [
+    {
+      key: code,
+      code,
+      severity,
+      clusterId: survey.moment.clusterId,
+      nodeId: id,
+      by: [id],
+      cause: `cause.canary.${canary.outcome}`,
+      advice: `advice.canary.${canary.outcome}`,
+      sentence: sentence(
+        `issue.canary.${canary.outcome}`,
+        canary.outcome === 'blocked'
+          ? { name, forMs: Math.max(0, survey.nowMs - canary.atMs) }
+          : { name, error: canary.error },
+      ),
+    },
+  ]
 }
 
 export function canaryInWords(survey: Survey): Sentence[] {
   const canary = canaryIn(survey)
-  return canary?.outcome === 'confirmed' ? [sentence('writes.confirmed', { agoMs: Math.max(0, survey.nowMs - canary.atMs), latencyMs: canary.latencyMs })] : []
+  return canary?.outcome === 'confirmed'
+    ? [sentence('writes.confirmed', { agoMs: Math.max(0, survey.nowMs - canary.atMs), latencyMs: canary.latencyMs })]
+    : []
 }
 
 /**
- * Marks the issues by which groups refuse writes, and drops those that only follow from another: one cause raises one alert.
- * `groups` are those that take writes, each with the rule by which it refuses them.
+ * Marks the issues by which groups refuse writes, and drops those that only follow from another: one cause raises one
+ * alert. `groups` are those that take writes, each with the rule by which it refuses them.
  */
-export function withRefusals(issues: readonly HealthIssue[], groups: readonly { readonly state: MemberState; readonly refusal: string | undefined }[]): HealthIssue[] {
-  const marked = issues.map((issue): HealthIssue => (groups.some(({ refusal }) => refusal === issue.code) || issue.code === 'canary-refused' ? { ...issue, stopsWrites: true } : issue))
+export function withRefusals(
+  issues: readonly HealthIssue[],
+  groups: readonly { readonly state: MemberState; readonly refusal: string | undefined }[],
+): HealthIssue[] {
+  const marked = issues.map((issue): HealthIssue =>
+    groups.some(({ refusal }) => refusal === issue.code) || issue.code === 'canary-refused'
+      ? { ...issue, stopsWrites: true }
+      : issue,
+  )
   const isRefused = marked.some(({ code, stopsWrites }) => stopsWrites === true && code !== 'canary-refused')
   // One group's refusal does not explain why another has no leader.
-  const explainsOutage = isRefused && (issues.some(({ stopsWrites }) => stopsWrites) || groups.every(({ state, refusal }) => state !== 'no-quorum' || refusal !== undefined))
+  const explainsOutage =
+    isRefused &&
+    (issues.some(({ stopsWrites }) => stopsWrites) ||
+      groups.every(({ state, refusal }) => state !== 'no-quorum' || refusal !== undefined))
   return marked.filter(({ code, key }) => {
     if (code === 'canary-refused') return !isRefused && !marked.some((each) => each.code === 'quorum-lost')
     return !explainsOutage || code !== 'no-leader' || key.endsWith('@watchers')
@@ -93,6 +126,8 @@ export function besideOtherWriters(issues: readonly HealthIssue[], survey: Surve
   return issues.flatMap((issue): HealthIssue[] => {
     const group = survey.byId.get(issue.nodeId ?? '')?.group
     if (group?.writesRefused !== issue.code) return [issue]
-    return group.ineligible?.some((each) => each.memberId === issue.nodeId && !isFault(each)) ? [] : [{ ...issue, severity: 'warning' }]
+    return group.ineligible?.some((each) => each.memberId === issue.nodeId && !isFault(each))
+      ? []
+      : [{ ...issue, severity: 'warning' }]
   })
 }

@@ -6,8 +6,13 @@ import { paxosGroup, type PaxosGroup } from '../../../test/group/paxos'
 
 const B1 = ballotOf(1, 1)
 const B2 = ballotOf(2, 2)
-const entry = (slot: number, ballot: number, text = 'x=1', origin = ballot): Accepted =>
-  ({ slot, ballot, origin, kind: 'command', data: new TextEncoder().encode(text) })
+const entry = (slot: number, ballot: number, text = 'x=1', origin = ballot): Accepted => ({
+  slot,
+  ballot,
+  origin,
+  kind: 'command',
+  data: new TextEncoder().encode(text),
+})
 
 /** One acceptor, a; b and c are spoken for by the test. */
 function acceptor() {
@@ -58,7 +63,16 @@ describe('an acceptor', () => {
     const { node, hear } = acceptor()
     const roleAfter = (ticks: number): string => {
       for (let i = 0; i < ticks; i++) {
-        hear('b', { kind: 'heartbeat', leads: 0, leader: 0, chosen: 0, last: 0, isQuorumConnected: true, isTrusting: false, hearsYou: true })
+        hear('b', {
+          kind: 'heartbeat',
+          leads: 0,
+          leader: 0,
+          chosen: 0,
+          last: 0,
+          isQuorumConnected: true,
+          isTrusting: false,
+          hearsYou: true,
+        })
         node.tick()
       }
       return node.machine.status().role
@@ -72,7 +86,16 @@ describe('an acceptor', () => {
   it('reports the last thing it accepted in each slot to a later ballot', () => {
     const { node, hear, takeSent } = acceptor()
     hear('b', accept(B1, entry(1, B1), entry(2, B1)))
-    hear('c', { kind: 'heartbeat', leads: B1, leader: B1, chosen: 0, last: 0, isQuorumConnected: false, isTrusting: false, hearsYou: true })
+    hear('c', {
+      kind: 'heartbeat',
+      leads: B1,
+      leader: B1,
+      chosen: 0,
+      last: 0,
+      isQuorumConnected: false,
+      isTrusting: false,
+      hearsYou: true,
+    })
     for (let i = 0; i < 10; i++) node.tick()
     hear('c', accept(B2, entry(2, B2, 'y=2')))
     node.sync()
@@ -119,7 +142,7 @@ describe('an acceptor', () => {
     for (let i = 0; i < 10; i++) node.tick()
     takeSent()
     const slots: number[] = []
-    for (let from = 1; from !== 0; ) {
+    for (let from = 1; from !== 0;) {
       hear('c', prepare(B2, from))
       node.sync()
       const promise = takeSent().find((message) => message.kind === 'promise')
@@ -133,7 +156,16 @@ describe('an acceptor', () => {
 
   it('helps no one to depose a leader that it hears and that has a quorum', () => {
     const { node, hear, takeSent } = acceptor()
-    hear('b', { kind: 'heartbeat', leads: B1, leader: B1, chosen: 0, last: 0, isQuorumConnected: true, isTrusting: true, hearsYou: true })
+    hear('b', {
+      kind: 'heartbeat',
+      leads: B1,
+      leader: B1,
+      chosen: 0,
+      last: 0,
+      isQuorumConnected: true,
+      isTrusting: true,
+      hearsYou: true,
+    })
     hear('c', prepare(B2))
     node.sync()
     expect(takeSent()).toEqual([])

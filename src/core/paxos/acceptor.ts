@@ -1,6 +1,6 @@
 /**
- * The acceptor (Paxos Made Simple, section 2.2): promises and accepts, one ballot for all slots. What it says of its own state leaves only
- * when that is durable; a refusal claims nothing and leaves at once.
+ * The acceptor (Paxos Made Simple, section 2.2): promises and accepts, one ballot for all slots. What it says of its
+ * own state leaves only when that is durable; a refusal claims nothing and leaves at once.
  */
 import { followLeader, isTrusting } from './ballot-election'
 import { entryBytes } from './slot-log'
@@ -20,7 +20,8 @@ export function receivePrepare(state: PaxosState, from: string, prepare: Prepare
     state.send(from, { kind: 'refusal', ballot, promised: state.promised })
     return
   }
-  // Whatever is promised by then: an accept may have been of a configuration in which the holder of the lease has no say.
+  // Whatever is promised by then: an accept may have been of a configuration in which the holder of the lease has no
+  // say.
   if (state.isLeaseInTheWay(ballot, prepare.released)) return
   if (ballot > state.promised) {
     // Who serves a good leader helps no one to depose it, unless it has handed over itself.
@@ -68,7 +69,9 @@ export function receiveAccept(state: PaxosState, from: string, accept: Accept): 
   followLeader(state, from, ballot, true)
   const first = (entries[0] as Accepted).slot
   const last = first + entries.length - 1
-  const isFull = log.windowBytes > AHEAD_WINDOWS_MAX * state.config.limits.logWindowBytesMax && last > log.chosen + state.options.alpha
+  const isFull =
+    log.windowBytes > AHEAD_WINDOWS_MAX * state.config.limits.logWindowBytesMax &&
+    last > log.chosen + state.options.alpha
   if (!isFull && !log.isTooFar(last)) {
     for (const entry of entries) acceptEntry(state, ballot, entry)
     if (state.options.isWatched) noteAcceptances(state, ballot, entries)
@@ -94,8 +97,8 @@ function noteAcceptances(state: PaxosState, asked: number, entries: readonly Acc
 }
 
 /**
- * True to what this member has promised at this moment, so that it needs no write. A lease is granted on a promise that is durable: by it
- * alone the next incarnation knows that it may have granted one.
+ * True to what this member has promised at this moment, so that it needs no write. A lease is granted on a promise that
+ * is durable: by it alone the next incarnation knows that it may have granted one.
  */
 export function receiveConfirm(state: PaxosState, from: string, { ballot, round }: Confirm): void {
   if (ballot < state.promised) {

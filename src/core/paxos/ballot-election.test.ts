@@ -3,7 +3,8 @@ import { roundOf } from './ballot'
 import { paxosGroup, type PaxosGroup } from '../../../test/group/paxos'
 
 const FIVE = ['a', 'b', 'c', 'd', 'e']
-const roundsOf = (group: PaxosGroup): number => Math.max(...[...group.nodes.values()].map(({ machine }) => roundOf(machine.inspect.promised)))
+const roundsOf = (group: PaxosGroup): number =>
+  Math.max(...[...group.nodes.values()].map(({ machine }) => roundOf(machine.inspect.promised)))
 
 describe('a quiet group', () => {
   it('elects one leader and keeps it', () => {
@@ -43,7 +44,8 @@ describe('under partial connectivity', () => {
     const group = paxosGroup({ ids: FIVE })
     const first = group.elect()
     const hub = FIVE.find((id) => id !== first) as string
-    for (const one of FIVE) for (const other of FIVE) if (one < other && one !== hub && other !== hub) group.cutLink(one, other)
+    for (const one of FIVE)
+      for (const other of FIVE) if (one < other && one !== hub && other !== hub) group.cutLink(one, other)
     group.run(80)
     expect(group.leaders()).toEqual([hub])
     const [token] = group.propose(hub, 'x=1')
@@ -55,11 +57,15 @@ describe('under partial connectivity', () => {
     const group = paxosGroup({ ids: FIVE })
     const first = group.elect()
     const hub = FIVE.find((id) => id !== first) as string
-    group.partition([hub], FIVE.filter((id) => id !== hub))
+    group.partition(
+      [hub],
+      FIVE.filter((id) => id !== hub),
+    )
     group.propose(first, 'x=1', 'x=2')
     group.run(5)
     group.heal()
-    for (const one of FIVE) for (const other of FIVE) if (one < other && one !== hub && other !== hub) group.cutLink(one, other)
+    for (const one of FIVE)
+      for (const other of FIVE) if (one < other && one !== hub && other !== hub) group.cutLink(one, other)
     group.cutLink(first, hub)
     group.run(120)
     expect(group.leaders()).toContain(hub)
@@ -89,7 +95,10 @@ describe('under partial connectivity', () => {
     const leader = group.elect()
     const other = ['a', 'b', 'c'].find((id) => id !== leader) as string
     const rounds = roundsOf(group)
-    group.partition([other], ['a', 'b', 'c'].filter((id) => id !== other))
+    group.partition(
+      [other],
+      ['a', 'b', 'c'].filter((id) => id !== other),
+    )
     group.run(200)
     group.heal()
     group.run(60)
@@ -101,7 +110,10 @@ describe('under partial connectivity', () => {
     const group = paxosGroup({ ids: FIVE })
     const first = group.elect()
     const other = FIVE.find((id) => id !== first) as string
-    group.partition([first, other], FIVE.filter((id) => id !== first && id !== other))
+    group.partition(
+      [first, other],
+      FIVE.filter((id) => id !== first && id !== other),
+    )
     group.run(15)
     expect(group.node(first).machine.status().isLeader).toBe(false)
     group.run(60)

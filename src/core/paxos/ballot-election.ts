@@ -1,8 +1,9 @@
 /**
- * Ballot leader election, after OmniPaxos (Ng, Haridi and Carbone, EuroSys 2023, section 5): members exchange heartbeats with everyone,
- * each saying whether it is connected to a quorum. Only a member that is may lead, and a leader that is not is trusted by no one, so that
- * a leader is found under partial connectivity too (quorum loss, constrained election, chained links). A member campaigns only where a
- * quorum trusts no leader, so that one who cannot hear a good leader does not depose it.
+ * Ballot leader election, after OmniPaxos (Ng, Haridi and Carbone, EuroSys 2023, section 5): members exchange
+ * heartbeats with everyone, each saying whether it is connected to a quorum. Only a member that is may lead, and a
+ * leader that is not is trusted by no one, so that a leader is found under partial connectivity too (quorum loss,
+ * constrained election, chained links). A member campaigns only where a quorum trusts no leader, so that one who cannot
+ * hear a good leader does not depose it.
  */
 import { EPOCH_END, ticksUntilTurn } from '../machine'
 import { campaign, stepDown } from './phase-one'
@@ -15,19 +16,27 @@ export function isQuorumConnected(state: PaxosState): boolean {
   return state.window.every((each) => each.isQuorum((member) => member === id || election.isConnected(member, ticks)))
 }
 
-/** True while this member leads, or has lately heard of a leader with a quorum, and has promised nothing above its ballot. */
+/**
+ * True while this member leads, or has lately heard of a leader with a quorum, and has promised nothing above its
+ * ballot.
+ */
 export function isTrusting(state: PaxosState): boolean {
   const { election, reign, ticks } = state
   if (reign) return reign.isPrepared
-  return election.leaderId !== null && election.leaderBallot >= state.promised && election.isLeaderConnected &&
+  return (
+    election.leaderId !== null &&
+    election.leaderBallot >= state.promised &&
+    election.isLeaderConnected &&
     ticks - election.leaderHeardTick < state.config.timing.electionTicks
+  )
 }
 
 export function tickElection(state: PaxosState): void {
   const { election, reign } = state
   if (reign?.isPrepared) {
     if (!isQuorumConnected(state)) stepDown(state, 'no quorum was heard of for an election timeout')
-    else if ((!reign.isLeading || reign.isBehindReports) && isStuck(state, reign)) stepDown(state, 'what an acceptor reported as chosen could not be learned')
+    else if ((!reign.isLeading || reign.isBehindReports) && isStuck(state, reign))
+      stepDown(state, 'what an acceptor reported as chosen could not be learned')
   } else if (reign) {
     if (state.ticks - reign.sinceTick >= election.timeoutTicks) {
       election.failures++
@@ -43,7 +52,10 @@ export function tickElection(state: PaxosState): void {
   if (election.isHeartbeatDue || election.heartbeatElapsed >= state.config.timing.heartbeatTicks) sendHeartbeats(state)
 }
 
-/** A follower stops trusting a leader that is said to be gone, and its timer ends at its turn. It still campaigns only if a quorum trusts no leader. */
+/**
+ * A follower stops trusting a leader that is said to be gone, and its timer ends at its turn. It still campaigns only
+ * if a quorum trusts no leader.
+ */
 export function memberGone(state: PaxosState, memberId: string): void {
   const { election } = state
   if (state.reign || memberId !== election.leaderId || state.options.reads === 'lease') return
@@ -63,13 +75,16 @@ function mayCampaign(state: PaxosState): boolean {
   const { election, id, ticks } = state
   if (Math.max(state.promised, state.highestSeen) > EPOCH_END) return false
   if (!state.isVoter || state.isInstalling || isTrusting(state) || state.isLeaseGranted) return false
-  const others = state.peerIds.map((peer) => election.heard.get(peer)?.heartbeat).filter((heartbeat) => heartbeat !== undefined && heartbeat !== null)
+  const others = state.peerIds
+    .map((peer) => election.heard.get(peer)?.heartbeat)
+    .filter((heartbeat) => heartbeat !== undefined && heartbeat !== null)
   // Whoever has more comes first: it has less to learn before it can lead.
   const isBehind = others.some((heartbeat) => heartbeat.chosen > state.log.last)
   const timeout = election.timeoutTicks + (isBehind ? state.config.timing.electionTicks : 0)
   if (ticks - election.sinceTick < timeout || !isQuorumConnected(state)) return false
   const trustsNoOne = (member: string): boolean =>
-    member === id || (election.isConnected(member, ticks) && !(election.heard.get(member)?.heartbeat?.isTrusting ?? true))
+    member === id ||
+    (election.isConnected(member, ticks) && !(election.heard.get(member)?.heartbeat?.isTrusting ?? true))
   return state.window.every((each) => each.isQuorum(trustsNoOne))
 }
 
@@ -78,9 +93,13 @@ export function sendHeartbeats(state: PaxosState): void {
   election.heartbeatElapsed = 0
   election.isHeartbeatDue = false
   const common = {
-    kind: 'heartbeat' as const, leads: reign?.isPrepared ? reign.ballot : 0, isQuorumConnected: isQuorumConnected(state),
-    isTrusting: isTrusting(state), leader: reign?.isPrepared ? reign.ballot : election.leaderId === null ? 0 : election.leaderBallot,
-    chosen: state.log.chosen, last: state.log.last,
+    kind: 'heartbeat' as const,
+    leads: reign?.isPrepared ? reign.ballot : 0,
+    isQuorumConnected: isQuorumConnected(state),
+    isTrusting: isTrusting(state),
+    leader: reign?.isPrepared ? reign.ballot : election.leaderId === null ? 0 : election.leaderBallot,
+    chosen: state.log.chosen,
+    last: state.log.last,
   }
   for (const id of state.peerIds) state.send(id, { ...common, hearsYou: election.hears(id, ticks) })
 }

@@ -1,7 +1,7 @@
 /**
- * Ballots (Paxos Made Simple, section 2.2; Paxos Made Moderately Complex, section 2.2): a round and the node that leads it, as one safe
- * integer that orders them. The node stands in it by its ordinal, which the configuration gives to a member once and never to another,
- * so that no two proposers ever own the same ballot. 0 is below all ballots.
+ * Ballots (Paxos Made Simple, section 2.2; Paxos Made Moderately Complex, section 2.2): a round and the node that leads
+ * it, as one safe integer that orders them. The node stands in it by its ordinal, which the configuration gives to a
+ * member once and never to another, so that no two proposers ever own the same ballot. 0 is below all ballots.
  */
 import { assert } from '../base'
 import { EPOCHS_RISE, type Rise } from '../machine'
@@ -12,7 +12,10 @@ export type Ballot = number
 export const ORDINALS_MAX = 1024
 
 /** How far ballots rise on the word of others: each election takes a round. */
-export const BALLOTS_RISE: Rise = { atOnce: EPOCHS_RISE.atOnce * ORDINALS_MAX, eachTick: EPOCHS_RISE.eachTick * ORDINALS_MAX }
+export const BALLOTS_RISE: Rise = {
+  atOnce: EPOCHS_RISE.atOnce * ORDINALS_MAX,
+  eachTick: EPOCHS_RISE.eachTick * ORDINALS_MAX,
+}
 
 export const ballotOf = (round: number, ordinal: number): Ballot => round * ORDINALS_MAX + ordinal
 export const roundOf = (ballot: Ballot): number => Math.floor(ballot / ORDINALS_MAX)

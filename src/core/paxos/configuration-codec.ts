@@ -8,7 +8,13 @@ const PROMOTE = 2
 
 function write(writer: ByteWriter, { nextOrdinal, members }: Configuration): ByteWriter {
   return writer.varint(nextOrdinal).list(members, ({ ordinal, voter, promote, id, name, address }) =>
-    writer.varint(ordinal).byte((voter ? VOTER : 0) | (promote ? PROMOTE : 0)).text(id).text(name).text(address))
+    writer
+      .varint(ordinal)
+      .byte((voter ? VOTER : 0) | (promote ? PROMOTE : 0))
+      .text(id)
+      .text(name)
+      .text(address),
+  )
 }
 
 function read(reader: ByteReader): Configuration | null {
@@ -20,7 +26,14 @@ function read(reader: ByteReader): Configuration | null {
     const ordinal = reader.varint()
     const flags = reader.byte()
     if (ordinal >= nextOrdinal || flags > (VOTER | PROMOTE)) return null
-    members.push({ ordinal, voter: (flags & VOTER) > 0, promote: (flags & PROMOTE) > 0, id: reader.text(), name: reader.text(), address: reader.text() })
+    members.push({
+      ordinal,
+      voter: (flags & VOTER) > 0,
+      promote: (flags & PROMOTE) > 0,
+      id: reader.text(),
+      name: reader.text(),
+      address: reader.text(),
+    })
     if (reader.failed) return null
   }
   const distinct = (values: readonly unknown[]): boolean => new Set(values).size === values.length
@@ -29,7 +42,8 @@ function read(reader: ByteReader): Configuration | null {
   return new Configuration(members, nextOrdinal)
 }
 
-export const encodeConfiguration = (configuration: Configuration): Uint8Array => write(new ByteWriter(), configuration).bytes
+export const encodeConfiguration = (configuration: Configuration): Uint8Array =>
+  write(new ByteWriter(), configuration).bytes
 
 export const decodeConfiguration = (bytes: Uint8Array): Configuration | null => readWhole(bytes, read)
 

@@ -1,7 +1,8 @@
 /**
- * Who the members are, and from which slot on. A change of members is a command like any other: chosen in slot i, it is in force
- * from slot i + alpha on (Lamport, Malkhi and Zhou, "Reconfiguring a State Machine", 2010, section 3; Paxos Made Moderately Complex,
- * section 4.1). Each slot thus has one configuration, known before anything is proposed in it, and any set of changes is safe at once.
+ * Who the members are, and from which slot on. A change of members is a command like any other: chosen in slot i, it is
+ * in force from slot i + alpha on (Lamport, Malkhi and Zhou, "Reconfiguring a State Machine", 2010, section 3; Paxos
+ * Made Moderately Complex, section 4.1). Each slot thus has one configuration, known before anything is proposed in it,
+ * and any set of changes is safe at once.
  */
 import { assert } from '../base'
 import type { MemberClaim } from '../observation'
@@ -41,19 +42,32 @@ export class Configuration {
     this.nextOrdinal = nextOrdinal
     const voters = this.members.filter((member) => member.voter).map((member) => member.id)
     this.quorum = whole === null ? new MajorityQuorum(voters) : new AllQuorum(voters)
-    assert(this.quorum.voters.length <= VOTERS_MAX && nextOrdinal <= ORDINALS_MAX, 'a configuration keeps to its limits')
+    assert(
+      this.quorum.voters.length <= VOTERS_MAX && nextOrdinal <= ORDINALS_MAX,
+      'a configuration keeps to its limits',
+    )
     for (const [i, id] of this.quorum.voters.entries()) this.#bits.set(id, 1 << i)
   }
 
   /** That of a new group: ordinals in the order of ids, so that all members give the same. */
   static initial(claims: readonly MemberClaim[]): Configuration {
     const sorted = [...claims].sort((one, other) => (one.id < other.id ? -1 : 1))
-    return new Configuration(sorted.map(({ id, name, address, voter }, ordinal) => ({ id, name, address, voter, promote: false, ordinal })), sorted.length)
+    return new Configuration(
+      sorted.map(({ id, name, address, voter }, ordinal) => ({ id, name, address, voter, promote: false, ordinal })),
+      sorted.length,
+    )
   }
 
-  /** What is left of it where the others are lost for good. Only all of these together know what any of them knows, learners too. */
+  /**
+   * What is left of it where the others are lost for good. Only all of these together know what any of them knows,
+   * learners too.
+   */
   among(survivors: Survivors): Configuration {
-    return new Configuration(this.members.filter(({ id }) => survivors.has(id)).map((member) => ({ ...member, voter: true })), this.nextOrdinal, this)
+    return new Configuration(
+      this.members.filter(({ id }) => survivors.has(id)).map((member) => ({ ...member, voter: true })),
+      this.nextOrdinal,
+      this,
+    )
   }
 
   /** Those who are left, as the members: each is what it was, unless nobody would vote. */
@@ -106,8 +120,8 @@ export class ConfigurationHistory {
   /** Rises with every change. */
   version = 0
   /**
-   * Where a majority was lost for good, the members that are left: until they have become the members by a change of their own, whatever
-   * configuration is in force means those of it who are left. Null but then.
+   * Where a majority was lost for good, the members that are left: until they have become the members by a change of
+   * their own, whatever configuration is in force means those of it who are left. Null but then.
    */
   survivors: Survivors | null
 
@@ -129,7 +143,10 @@ export class ConfigurationHistory {
 
   add(from: number, configuration: Configuration): void {
     assert(from > (this.#steps.at(-1)?.from ?? -1), 'configurations follow each other')
-    this.#steps.push({ from, configuration: this.survivors === null ? configuration : configuration.among(this.survivors) })
+    this.#steps.push({
+      from,
+      configuration: this.survivors === null ? configuration : configuration.among(this.survivors),
+    })
     this.version++
     for (const { ordinal, id } of configuration.members) this.#owners.set(ordinal, id)
   }

@@ -1,5 +1,12 @@
 /** This member's own word on its group. */
-import { unknown, type Fence, type GroupObservation, type LogObservation, type PeerObservation, type Position } from '../observation'
+import {
+  unknown,
+  type Fence,
+  type GroupObservation,
+  type LogObservation,
+  type PeerObservation,
+  type Position,
+} from '../observation'
 import { roundOf, type Ballot } from './ballot'
 import type { PeerFlow } from './flow'
 import { isWindowPrepared } from './read-service'
@@ -8,7 +15,8 @@ import { SLOT_OVERHEAD_BYTES } from './slot-log'
 import type { PaxosState } from './state'
 
 /** As people write it: round and leader. */
-export const labelOf = (state: PaxosState, ballot: Ballot): string => `${roundOf(ballot)}.${state.ownerOf(ballot) ?? '?'}`
+export const labelOf = (state: PaxosState, ballot: Ballot): string =>
+  `${roundOf(ballot)}.${state.ownerOf(ballot) ?? '?'}`
 
 export const leaderIdOf = (state: PaxosState): string | null => state.election.leaderId ?? state.election.hint
 
@@ -18,8 +26,12 @@ export function describe(state: PaxosState): GroupObservation {
   const ballot = Math.max(state.promised, state.election.leaderId === null ? 0 : state.election.leaderBallot)
   const fence: Fence = { kind: 'ballot', value: BigInt(ballot), label: labelOf(state, ballot) }
   const observed: LogObservation = {
-    firstAvailable: position(state, log.first), last: position(state, log.last), persisted: position(state, log.durable),
-    committed: position(state, log.chosen), applied: position(state, log.applied), ...keptAfter(state),
+    firstAvailable: position(state, log.first),
+    last: position(state, log.last),
+    persisted: position(state, log.durable),
+    committed: position(state, log.chosen),
+    applied: position(state, log.applied),
+    ...keptAfter(state),
   }
   return {
     groupId: state.config.groupId,
@@ -67,11 +79,13 @@ function describePeer(state: PaxosState, reign: Reign, id: string): PeerObservat
 }
 
 /** What it lacks of earlier reigns counts before what it has of this one. */
-const placeOf = (flow: PeerFlow): number => (flow.chosen !== null && flow.chosen + 1 < flow.start ? flow.chosen : flow.match)
+const placeOf = (flow: PeerFlow): number =>
+  flow.chosen !== null && flow.chosen + 1 < flow.start ? flow.chosen : flow.match
 
 function bytesAfter(state: PaxosState, match: number): number | null {
   if (match + 1 < state.log.windowFirst) return null
   let bytes = 0
-  for (let slot = match + 1; slot <= state.log.last; slot++) bytes += (state.log.get(slot)?.accepted.data.length ?? 0) + SLOT_OVERHEAD_BYTES
+  for (let slot = match + 1; slot <= state.log.last; slot++)
+    bytes += (state.log.get(slot)?.accepted.data.length ?? 0) + SLOT_OVERHEAD_BYTES
   return bytes
 }

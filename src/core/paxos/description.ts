@@ -3,7 +3,14 @@ import type { PaxosOptions } from './types'
 
 export const PAXOS = {
   // No witnesses: every acceptor keeps the values that it accepts.
-  title: 'Multi-Paxos', sizes: [1, 3, 5, 7], mayLie: false, easyRatePerSecond: 200, members: ['voter', 'learner'], epoch: 'ballot', roles: {}, unsupported: {},
+  title: 'Multi-Paxos',
+  sizes: [1, 3, 5, 7],
+  mayLie: false,
+  easyRatePerSecond: 200,
+  members: ['voter', 'learner'],
+  epoch: 'ballot',
+  roles: {},
+  unsupported: {},
   options: LEADER_OPTIONS,
 } as const satisfies ProtocolDescription
 

@@ -27,7 +27,10 @@ export class Election {
   /** The timer of this member's own candidacy runs since here. */
   sinceTick = 0
   timeoutTicks = 0
-  /** Ballots of this member that no quorum promised in time, since it last knew a leader. Each doubles the timeout: the network may be slower than was thought. */
+  /**
+   * Ballots of this member that no quorum promised in time, since it last knew a leader. Each doubles the timeout: the
+   * network may be slower than was thought.
+   */
   failures = 0
   heartbeatElapsed = 0
   /** Something changed that others should hear of at once. */
@@ -51,7 +54,10 @@ export class Election {
     this.timeoutTicks = shortest + this.#random.integer(0, shortest)
   }
 
-  /** Gives the candidate that this member has promised one more timeout: the promise has to travel there, and the first heartbeat back. */
+  /**
+   * Gives the candidate that this member has promised one more timeout: the promise has to travel there, and the first
+   * heartbeat back.
+   */
   waitForCandidate(tick: number): void {
     this.resetTimer(tick + this.#timing.electionTicks)
   }
@@ -90,7 +96,8 @@ export class Election {
       const ids = new Set<string>()
       for (const { configuration } of history.steps) for (const { id } of configuration.members) ids.add(id)
       for (const id of this.#peers) {
-        if (!ids.has(id) && !this.#lingering.has(id)) this.#lingering.set(id, tick + LINGERING_TIMEOUTS * this.#timing.electionTicks)
+        if (!ids.has(id) && !this.#lingering.has(id))
+          this.#lingering.set(id, tick + LINGERING_TIMEOUTS * this.#timing.electionTicks)
       }
       for (const id of this.#lingering.keys()) ids.add(id)
       ids.delete(self)

@@ -1,6 +1,7 @@
 /**
- * Binary form of accepted values. A run is consecutive slots of one ballot: count, first slot, ballot, then for each the distance to its
- * origin, its kind and, but for a no-op, its data under a length. A list is a count of runs and the runs, in rising slots.
+ * Binary form of accepted values. A run is consecutive slots of one ballot: count, first slot, ballot, then for each
+ * the distance to its origin, its kind and, but for a no-op, its data under a length. A list is a count of runs and the
+ * runs, in rising slots.
  */
 import type { ByteReader, ByteWriter } from '../base'
 import type { Accepted, ValueKind } from './types'
@@ -29,7 +30,14 @@ export function readRun(reader: ByteReader): Accepted[] | null {
   const count = reader.varint()
   const first = reader.varint()
   const ballot = reader.varint()
-  if (count === 0 || first === 0 || ballot === 0 || count * ENTRY_BYTES_MIN > reader.left || !Number.isSafeInteger(first + count)) return null
+  if (
+    count === 0 ||
+    first === 0 ||
+    ballot === 0 ||
+    count * ENTRY_BYTES_MIN > reader.left ||
+    !Number.isSafeInteger(first + count)
+  )
+    return null
   const run: Accepted[] = []
   for (let i = 0; i < count; i++) {
     const origin = ballot - reader.varint()

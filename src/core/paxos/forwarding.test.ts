@@ -13,8 +13,16 @@ describe('a proposal at a member that does not lead', () => {
     const { group, other } = forwarding()
     const tokens = group.propose(other, 'x=1', 'x=2')
     group.run(5)
-    expect(tokens.map((token) => group.outcomes.get(token))).toMatchObject([{ kind: 'applied', reply: '0' }, { kind: 'applied', reply: '1' }])
-    expect(group.node(other).machine.entries(1, 3).map(({ kind }) => kind)).toEqual(['command', 'command'])
+    expect(tokens.map((token) => group.outcomes.get(token))).toMatchObject([
+      { kind: 'applied', reply: '0' },
+      { kind: 'applied', reply: '1' },
+    ])
+    expect(
+      group
+        .node(other)
+        .machine.entries(1, 3)
+        .map(({ kind }) => kind),
+    ).toEqual(['command', 'command'])
   })
 
   it('is taken once, though its frame comes twice', () => {

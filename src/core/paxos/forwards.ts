@@ -1,4 +1,7 @@
-/** Proposals and reads of this member that are with the leader. Each is sent once; what is not heard of again is unknown. */
+/**
+ * Proposals and reads of this member that are with the leader. Each is sent once; what is not heard of again is
+ * unknown.
+ */
 export interface ForwardedProposal {
   readonly token: number
   readonly sinceTick: number
@@ -7,7 +10,10 @@ export interface ForwardedProposal {
 /** Of one sender and incarnation, a leader remembers so many numbers: far more than can be under way at once. */
 export const TAKEN_MAX = 65_536
 
-/** The numbers of forwarded commands that were taken or refused. What is older than all that is remembered counts as one of them. */
+/**
+ * The numbers of forwarded commands that were taken or refused. What is older than all that is remembered counts as one
+ * of them.
+ */
 export class TakenNumbers {
   readonly #numbers = new Set<number>()
   #floor = 0

@@ -13,13 +13,17 @@ export function transferLeadership(state: PaxosState, token: number, to: string 
 function beginHandover(state: PaxosState, token: number, to: string | null): ControlOutcome | null {
   const { reign } = state
   if (!reign?.isLeading) return { kind: 'not-leader', leaderId: state.election.leaderId }
-  if (reign.handover) return { kind: 'refused', code: 'change-in-flight', message: 'The leadership is already being handed over.' }
+  if (reign.handover)
+    return { kind: 'refused', code: 'change-in-flight', message: 'The leadership is already being handed over.' }
   const target = to ?? bestSuccessor(state, reign)
-  if (target === null) return { kind: 'refused', code: 'not-ready', message: 'No other voter is connected to this leader.' }
+  if (target === null)
+    return { kind: 'refused', code: 'not-ready', message: 'No other voter is connected to this leader.' }
   if (target === state.id) return { kind: 'done' }
   const configurations = state.window
-  if (!configurations.some((each) => each.member(target))) return { kind: 'refused', code: 'no-such-member', message: `${target} is no member.` }
-  if (!configurations.every((each) => each.isVoter(target))) return { kind: 'refused', code: 'not-a-voter', message: `${target} is no voter.` }
+  if (!configurations.some((each) => each.member(target)))
+    return { kind: 'refused', code: 'no-such-member', message: `${target} is no member.` }
+  if (!configurations.every((each) => each.isVoter(target)))
+    return { kind: 'refused', code: 'not-a-voter', message: `${target} is no voter.` }
   if (!state.election.isConnected(target, state.ticks)) {
     return { kind: 'refused', code: 'not-ready', message: `${target} is not connected to this leader.` }
   }
@@ -31,7 +35,9 @@ function beginHandover(state: PaxosState, token: number, to: string | null): Con
 /** The connected voter that has the most. */
 export function bestSuccessor(state: PaxosState, reign: Reign): string | null {
   const configurations = state.window
-  const able = state.peerIds.filter((id) => state.election.isConnected(id, state.ticks) && configurations.every((each) => each.isVoter(id)))
+  const able = state.peerIds.filter(
+    (id) => state.election.isConnected(id, state.ticks) && configurations.every((each) => each.isVoter(id)),
+  )
   const matchOf = (id: string): number => reign.flows.get(id)?.match ?? 0
   return able.sort((one, other) => matchOf(other) - matchOf(one))[0] ?? null
 }
@@ -55,7 +61,15 @@ export function tickHandover(state: PaxosState, reign: Reign): void {
 
 export function receiveTakeOver(state: PaxosState, from: string, { ballot }: TakeOver): void {
   const { election } = state
-  if (state.reign || !state.isVoter || state.isInstalling || from !== election.leaderId || ballot !== election.leaderBallot || ballot < state.promised) return
+  if (
+    state.reign ||
+    !state.isVoter ||
+    state.isInstalling ||
+    from !== election.leaderId ||
+    ballot !== election.leaderBallot ||
+    ballot < state.promised
+  )
+    return
   campaign(state, ballot, `${from} hands over`)
 }
 
@@ -67,5 +81,8 @@ export function tickEndedHandover(state: PaxosState): void {
   if (leaderId === null && state.ticks < ended.untilTick) return
   state.endedHandover = null
   const isDone = leaderId === ended.to
-  state.controls.push({ token: ended.token, outcome: isDone ? { kind: 'done' } : { kind: 'unknown', why: 'leadership-lost' } })
+  state.controls.push({
+    token: ended.token,
+    outcome: isDone ? { kind: 'done' } : { kind: 'unknown', why: 'leadership-lost' },
+  })
 }

@@ -14,17 +14,33 @@ export class PaxosInspector {
     this.#state = state
   }
 
-  get promised(): Ballot { return this.#state.promised }
-  get promisedDurable(): Ballot { return this.#state.promisedDurable }
-  get options(): PaxosOptions { return this.#state.options }
-  get history(): ConfigurationHistory { return this.#state.history }
-  get isTrusting(): boolean { return isTrusting(this.#state) }
+  get promised(): Ballot {
+    return this.#state.promised
+  }
+  get promisedDurable(): Ballot {
+    return this.#state.promisedDurable
+  }
+  get options(): PaxosOptions {
+    return this.#state.options
+  }
+  get history(): ConfigurationHistory {
+    return this.#state.history
+  }
+  get isTrusting(): boolean {
+    return isTrusting(this.#state)
+  }
   /** The index of the newest durable snapshot of this member; 0 for none. */
-  get snapshotIndex(): number { return this.#state.config.snapshots.latest()?.index ?? 0 }
+  get snapshotIndex(): number {
+    return this.#state.config.snapshots.latest()?.index ?? 0
+  }
   /** The ballot of this member's reign; 0 for none. */
-  get reigns(): Ballot { return this.#state.reign?.ballot ?? 0 }
+  get reigns(): Ballot {
+    return this.#state.reign?.ballot ?? 0
+  }
   /** The ballot in which this acceptor last granted a lease; 0 for none. */
-  get grants(): Ballot { return this.#state.lease.ballot }
+  get grants(): Ballot {
+    return this.#state.lease.ballot
+  }
 
   get holdsLease(): boolean {
     const { reign } = this.#state
@@ -34,7 +50,9 @@ export class PaxosInspector {
   /** Returns what the acceptor holds in `slot`, from memory or from storage. */
   accepted(slot: number): Accepted | null {
     const { log } = this.#state
-    return log.get(slot)?.accepted ?? (slot >= log.first && slot <= log.chosen ? log.read(slot, slot, 0)[0] ?? null : null)
+    return (
+      log.get(slot)?.accepted ?? (slot >= log.first && slot <= log.chosen ? (log.read(slot, slot, 0)[0] ?? null) : null)
+    )
   }
 
   isPreparedFor(configuration: Configuration): boolean {

@@ -2,8 +2,15 @@ import { describe, expect, it } from 'vitest'
 import { ABC, led, paxosGroup, type PaxosGroup } from '../../../test/group/paxos'
 
 function withOneBehind(writes: number, limits = {}): { group: PaxosGroup; leader: string; behind: string } {
-  const { group, leader, others: [behind] } = led({ limits })
-  group.partition([behind], ABC.filter((id) => id !== behind))
+  const {
+    group,
+    leader,
+    others: [behind],
+  } = led({ limits })
+  group.partition(
+    [behind],
+    ABC.filter((id) => id !== behind),
+  )
   for (let i = 0; i < writes; i++) {
     group.propose(leader, `k${i % 7}=${i}`)
     group.run(1)
@@ -38,7 +45,7 @@ describe('a member that missed slots', () => {
     expect(node.state.commands).toEqual(group.node(leader).state.commands)
   })
 
-  it('begins again where the sender\'s snapshot was replaced under way', () => {
+  it("begins again where the sender's snapshot was replaced under way", () => {
     const { group, leader, behind } = withOneBehind(60)
     for (const id of ABC) if (id !== behind) group.node(id).snapshot()
     group.settle()
@@ -73,7 +80,11 @@ describe('a member that missed slots', () => {
   })
 
   it('keeps a change of members that it learns while a snapshot from before it is on its way to the disk', () => {
-    const { group, leader, others: [source, behind] } = led({ options: { alpha: 2 }, limits: { logWindowBytesMax: 1_000_000 } })
+    const {
+      group,
+      leader,
+      others: [source, behind],
+    } = led({ options: { alpha: 2 }, limits: { logWindowBytesMax: 1_000_000 } })
     group.partition([behind], [leader, source])
     for (let i = 0; i < 20; i++) group.propose(leader, `x=${i}`)
     group.run(5)
@@ -98,19 +109,28 @@ describe('a member that missed slots', () => {
     // The leader is back with all slots, and the change among them, before the snapshot is durable.
     group.heal()
     group.join('d')
-    group.control(leader, { kind: 'change-members', changes: [{ kind: 'set', id: 'd', address: 'memory:d', member: 'voter', promote: false }], mode: 'auto' })
+    group.control(leader, {
+      kind: 'change-members',
+      changes: [{ kind: 'set', id: 'd', address: 'memory:d', member: 'voter', promote: false }],
+      mode: 'auto',
+    })
     for (let i = 0; i < 20; i++) turn()
     expect(group.node(behind).machine.status().committedIndex).toBeGreaterThan(20)
     group.node(behind).sync()
     expect(group.node(behind).driver.statistics().snapshots.installed).toBe(1)
-    const votersAt = (id: string): readonly string[] => group.node(id).machine.inspect.history.newest.configuration.quorum.voters
+    const votersAt = (id: string): readonly string[] =>
+      group.node(id).machine.inspect.history.newest.configuration.quorum.voters
     expect(votersAt(behind)).toEqual(votersAt(leader))
     group.run(20)
     expect(group.node(behind).state.commands).toEqual(group.node(leader).state.commands)
   })
 
-  it('votes for no one\'s loss: what it accepted itself and was chosen without its knowledge is learned, not guessed', () => {
-    const { group, leader, others: [heir, third] } = led()
+  it("votes for no one's loss: what it accepted itself and was chosen without its knowledge is learned, not guessed", () => {
+    const {
+      group,
+      leader,
+      others: [heir, third],
+    } = led()
     group.propose(leader, 'x=1')
     group.run(1)
     // The third accepts in the old ballot and hears nothing of the choice.
@@ -141,7 +161,12 @@ describe('the log', () => {
     group.settle()
     const { firstIndex, appliedIndex } = group.node(leader).machine.status()
     expect([firstIndex, appliedIndex]).toEqual([31, 40])
-    expect(group.node(leader).machine.entries(1, 41).map(({ index }) => index)).toEqual(Array.from({ length: 10 }, (_, i) => 31 + i))
+    expect(
+      group
+        .node(leader)
+        .machine.entries(1, 41)
+        .map(({ index }) => index),
+    ).toEqual(Array.from({ length: 10 }, (_, i) => 31 + i))
     group.node(leader).crash()
     group.node(leader).restart()
     expect(group.node(leader).state.valueOf('x')).toBe('39')

@@ -1,6 +1,6 @@
 /**
- * The learner: knows which slots are chosen, and asks for the values that it lacks. What is chosen never changes, so anyone may be asked;
- * a member that has trimmed the slots offers its snapshot instead.
+ * The learner: knows which slots are chosen, and asks for the values that it lacks. What is chosen never changes, so
+ * anyone may be asked; a member that has trimmed the slots offers its snapshot instead.
  */
 import { assert } from '../base'
 import type { Ballot } from './ballot'
@@ -57,7 +57,8 @@ function readConfiguration(accepted: Accepted): NonNullable<ReturnType<typeof de
 export function tickLearner(state: PaxosState): void {
   const { log } = state
   if (state.knownChosen <= log.chosen || state.isInstalling || state.transfer.incoming) return
-  const isWaiting = state.learnAskedTick >= 0 && state.ticks - state.learnAskedTick < 2 * state.config.timing.heartbeatTicks
+  const isWaiting =
+    state.learnAskedTick >= 0 && state.ticks - state.learnAskedTick < 2 * state.config.timing.heartbeatTicks
   if (!isWaiting && state.ticks - state.learnTick >= PATIENCE_TICKS) state.askToLearn()
 }
 
@@ -73,8 +74,8 @@ export function receiveLearn(state: PaxosState, from: string, learn: Learn): voi
 }
 
 /**
- * What is recorded as accepted in a ballot is promised with it. A leader of an earlier ballot ends its reign before anyone hears from it
- * that the slot is chosen: others may hold what it proposed there itself.
+ * What is recorded as accepted in a ballot is promised with it. A leader of an earlier ballot ends its reign before
+ * anyone hears from it that the slot is chosen: others may hold what it proposed there itself.
  */
 function promiseOf(state: PaxosState, from: string, ballot: Ballot): void {
   if (ballot <= state.promised) return

@@ -1,4 +1,6 @@
-/** When the log had which length, so that a member's lag can be told in seconds. One sample a tick, of a leader's reign. */
+/**
+ * When the log had which length, so that a member's lag can be told in seconds. One sample a tick, of a leader's reign.
+ */
 const SAMPLES_MAX = 2048
 
 interface Sample {

@@ -1,17 +1,28 @@
 /**
- * Multi-Paxos as a pure machine: inputs of one turn are stepped in, then `drain` gives what must be done. Inputs of a turn share a write and
- * a message, which is where throughput comes from.
+ * Multi-Paxos as a pure machine: inputs of one turn are stepped in, then `drain` gives what must be done. Inputs of a
+ * turn share a write and a message, which is where throughput comes from.
  *
- * Safety rests on five rules. A promise or an acceptance leaves only when the write that it speaks of is durable (`persist.thenSend`). A
- * ballot has one proposer, and no incarnation of it uses a ballot again: it asks for promises only once its own is durable. A proposer
- * puts into a slot what phase 1 found there with the highest ballot. A slot is chosen by a majority of its own configuration, all in one
- * ballot, the proposer's own acceptor counted once durable. A value in a slot is named by the ballot it was first proposed in, so that a
- * client's proposal is settled by its own value and no other.
+ * Safety rests on five rules. A promise or an acceptance leaves only when the write that it speaks of is durable
+ * (`persist.thenSend`). A ballot has one proposer, and no incarnation of it uses a ballot again: it asks for promises
+ * only once its own is durable. A proposer puts into a slot what phase 1 found there with the highest ballot. A slot is
+ * chosen by a majority of its own configuration, all in one ballot, the proposer's own acceptor counted once durable. A
+ * value in a slot is named by the ballot it was first proposed in, so that a client's proposal is settled by its own
+ * value and no other.
  */
 import { assert, unreachable } from '../base'
 import { frameRefused } from '../machine'
 import type {
-  Committed, Control, Effects, LogEntryView, LogRecord, MachineStatus, Persist, ProtocolMachine, ReadAnswer, RecordLocation, SnapshotHead,
+  Committed,
+  Control,
+  Effects,
+  LogEntryView,
+  LogRecord,
+  MachineStatus,
+  Persist,
+  ProtocolMachine,
+  ReadAnswer,
+  RecordLocation,
+  SnapshotHead,
 } from '../machine'
 import type { GroupObservation, MemberClaim } from '../observation'
 import type { Ballot } from './ballot'
@@ -79,7 +90,10 @@ export class PaxosMachine implements ProtocolMachine {
         tickMembers(state, reign)
         checkMembership(state)
       }
-    } else if (state.proposals.hasPlaced && state.ticks - state.reignEndedTick >= SETTLE_TIMEOUTS * state.config.timing.electionTicks) {
+    } else if (
+      state.proposals.hasPlaced &&
+      state.ticks - state.reignEndedTick >= SETTLE_TIMEOUTS * state.config.timing.electionTicks
+    ) {
       state.proposals.forget(Number.MAX_SAFE_INTEGER, 'leadership-lost')
     }
   }
@@ -132,9 +146,12 @@ export class PaxosMachine implements ProtocolMachine {
 
   control(token: number, control: Control): void {
     switch (control.kind) {
-      case 'transfer-leadership': return transferLeadership(this.#state, token, control.to)
-      case 'change-members': return changeMembers(this.#state, token, control.changes, control.mode)
-      default: return unreachable(control)
+      case 'transfer-leadership':
+        return transferLeadership(this.#state, token, control.to)
+      case 'change-members':
+        return changeMembers(this.#state, token, control.changes, control.mode)
+      default:
+        return unreachable(control)
     }
   }
 
@@ -167,7 +184,9 @@ export class PaxosMachine implements ProtocolMachine {
     assert(index <= log.applied, 'a snapshot is of what is applied')
     const inForce = history.at(index + 1)
     // What slots after `index` decide is not in it.
-    const steps = history.steps.filter(({ from, configuration }) => configuration === inForce || (from > index + 1 && from <= index + options.alpha))
+    const steps = history.steps.filter(
+      ({ from, configuration }) => configuration === inForce || (from > index + 1 && from <= index + options.alpha),
+    )
     return encodeSnapshotMeta({ alpha: options.alpha, steps })
   }
 
@@ -183,14 +202,20 @@ export class PaxosMachine implements ProtocolMachine {
     const meta = decodeSnapshotMeta(head.meta)
     assert(meta !== null, 'a snapshot that was accepted can be read')
     const { reign, log, history } = state
-    // It does not say in which ballots its slots were chosen: where this leader proposed in them, perhaps in later ones than its own.
-    if (reign?.isLeading && reign.nextSlot > log.chosen + 1 && head.index > log.chosen) stepDown(state, 'others chose without this leader')
+    // It does not say in which ballots its slots were chosen: where this leader proposed in them, perhaps in later ones
+    // than its own.
+    if (reign?.isLeading && reign.nextSlot > log.chosen + 1 && head.index > log.chosen)
+      stepDown(state, 'others chose without this leader')
     state.proposals.forget(head.index, 'leadership-lost')
     log.installed(head.index)
     // Slots behind it may have been learned while it was on its way.
     const later = history.steps.filter(({ from }) => from > head.index + state.options.alpha)
     history.reset([...meta.steps, ...later])
-    state.events.push({ kind: 'members-changed', members: state.history.newest.configuration.claims(), index: head.index })
+    state.events.push({
+      kind: 'members-changed',
+      members: state.history.newest.configuration.claims(),
+      index: head.index,
+    })
     state.learnTick = state.ticks
     state.learnAskedTick = -1
     checkMembership(state)
@@ -214,10 +239,22 @@ export class PaxosMachine implements ProtocolMachine {
 
   get hasEffects(): boolean {
     const state = this.#state
-    return state.log.hasUnwritten || state.isHardStateChanged || state.sendNow.length > 0 || state.sendWhenDurable.length > 0 ||
-      (state.log.hasToApply && !state.isInstalling) || state.install !== null || state.safeReads.length > 0 || state.droppedReads.length > 0 ||
-      state.proposals.refused.length > 0 || state.controls.length > 0 || state.events.length > 0 || canServeReads(state) || state.facts.length > 0 ||
+    return (
+      state.log.hasUnwritten ||
+      state.isHardStateChanged ||
+      state.sendNow.length > 0 ||
+      state.sendWhenDurable.length > 0 ||
+      (state.log.hasToApply && !state.isInstalling) ||
+      state.install !== null ||
+      state.safeReads.length > 0 ||
+      state.droppedReads.length > 0 ||
+      state.proposals.refused.length > 0 ||
+      state.controls.length > 0 ||
+      state.events.length > 0 ||
+      canServeReads(state) ||
+      state.facts.length > 0 ||
       canFillSlots(state)
+    )
   }
 
   drain(): Effects {
@@ -233,8 +270,16 @@ export class PaxosMachine implements ProtocolMachine {
     const apply = this.#takeChosen()
     const persist = this.#takePersist()
     const effects: Effects = {
-      persist, apply, send: state.frames(state.sendNow), install: state.install, checkpoint: false, refused: state.proposals.refused,
-      safeReads: state.safeReads, droppedReads: state.droppedReads, controls: state.controls.filter(({ token }) => token > 0), events: state.events,
+      persist,
+      apply,
+      send: state.frames(state.sendNow),
+      install: state.install,
+      checkpoint: false,
+      refused: state.proposals.refused,
+      safeReads: state.safeReads,
+      droppedReads: state.droppedReads,
+      controls: state.controls.filter(({ token }) => token > 0),
+      events: state.events,
     }
     state.sendNow = []
     state.install = null
@@ -266,7 +311,12 @@ export class PaxosMachine implements ProtocolMachine {
       }
     }
     if (records.length === 0 && state.sendWhenDurable.length === 0) return null
-    const completion: Write = { promised: state.promised, chosen: hardState?.chosen ?? 0, slots, acceptances: state.acceptances }
+    const completion: Write = {
+      promised: state.promised,
+      chosen: hardState?.chosen ?? 0,
+      slots,
+      acceptances: state.acceptances,
+    }
     const thenSend = state.frames(state.sendWhenDurable)
     state.sendWhenDurable = []
     state.acceptances = []
@@ -284,7 +334,11 @@ export class PaxosMachine implements ProtocolMachine {
       const forwarded = decodeForwarded(data)
       if (!forwarded) return { index, command: null, token: 0 }
       const isOwn = forwarded.nodeId === state.id && forwarded.incarnation === state.forwards.incarnation
-      return { index, command: forwarded.command, token: isOwn ? state.forwards.take('proposals', forwarded.sequence) : 0 }
+      return {
+        index,
+        command: forwarded.command,
+        token: isOwn ? state.forwards.take('proposals', forwarded.sequence) : 0,
+      }
     })
   }
 
@@ -296,8 +350,16 @@ export class PaxosMachine implements ProtocolMachine {
     const state = this.#state
     const { log } = state
     return {
-      role: state.role, isLeader: state.role === 'leader', term: state.promised, leaderId: leaderIdOf(state), firstIndex: log.first,
-      lastIndex: log.last, highestTerm: log.highestBallot, persistedIndex: log.durable, committedIndex: log.chosen, appliedIndex: log.applied,
+      role: state.role,
+      isLeader: state.role === 'leader',
+      term: state.promised,
+      leaderId: leaderIdOf(state),
+      firstIndex: log.first,
+      lastIndex: log.last,
+      highestTerm: log.highestBallot,
+      persistedIndex: log.durable,
+      committedIndex: log.chosen,
+      appliedIndex: log.applied,
     }
   }
 
@@ -318,7 +380,7 @@ export class PaxosMachine implements ProtocolMachine {
 
 function viewOf({ slot, ballot, kind, data }: Accepted): LogEntryView {
   const forwarded = kind === 'forwarded' ? decodeForwarded(data) : null
-  const command = kind === 'command' ? data : forwarded?.command ?? null
+  const command = kind === 'command' ? data : (forwarded?.command ?? null)
   return { index: slot, term: ballot, kind: kind === 'forwarded' ? 'command' : kind, command }
 }
 

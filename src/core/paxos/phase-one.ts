@@ -1,6 +1,7 @@
 /**
- * The proposer's phase 1 (Paxos Made Simple, section 2.2; the scout of Paxos Made Moderately Complex, section 2.2): once for a reign, for
- * all slots from the first one that is not known to be chosen. A report comes in pages, so that no frame grows with the backlog.
+ * The proposer's phase 1 (Paxos Made Simple, section 2.2; the scout of Paxos Made Moderately Complex, section 2.2):
+ * once for a reign, for all slots from the first one that is not known to be chosen. A report comes in pages, so that
+ * no frame grows with the backlog.
  */
 import { ballotAbove, type Ballot } from './ballot'
 import { Reign, type Report } from './reign'
@@ -24,8 +25,8 @@ export function campaign(state: PaxosState, released: Ballot, why: string): void
 }
 
 /**
- * Asks every voter in the window that has not answered in full. A ballot that was sent is never used again, not even after a crash: the
- * own promise is durable before anyone hears of it.
+ * Asks every voter in the window that has not answered in full. A ballot that was sent is never used again, not even
+ * after a crash: the own promise is durable before anyone hears of it.
  */
 export function askForPromises(state: PaxosState, reign: Reign): void {
   const ids = new Set(state.window.flatMap((configuration) => configuration.quorum.voters))
@@ -33,7 +34,12 @@ export function askForPromises(state: PaxosState, reign: Reign): void {
   for (const id of ids) {
     const report = reign.reports.get(id)
     if (report?.isComplete) continue
-    state.sendDurable(id, { kind: 'prepare', ballot: reign.ballot, from: report?.next ?? reign.from, released: reign.released })
+    state.sendDurable(id, {
+      kind: 'prepare',
+      ballot: reign.ballot,
+      from: report?.next ?? reign.from,
+      released: reign.released,
+    })
   }
 }
 
@@ -65,7 +71,8 @@ export function receivePromise(state: PaxosState, from: string, promise: Promise
   report.isComplete = promise.next === 0
   report.next = promise.next
   reign.reports.set(from, report)
-  if (!report.isComplete) state.send(from, { kind: 'prepare', ballot: reign.ballot, from: promise.next, released: reign.released })
+  if (!report.isComplete)
+    state.send(from, { kind: 'prepare', ballot: reign.ballot, from: promise.next, released: reign.released })
   else advanceReign(state)
 }
 
@@ -78,7 +85,9 @@ function adopt(reign: Reign, entry: Accepted): void {
   reign.recoveredTo = Math.max(reign.recoveredTo, entry.slot)
 }
 
-/** Goes as far as the promises and the chosen values allow: to lead, all that was reported as chosen must be known here. */
+/**
+ * Goes as far as the promises and the chosen values allow: to lead, all that was reported as chosen must be known here.
+ */
 export function advanceReign(state: PaxosState): void {
   const { reign, log } = state
   if (!reign) return
@@ -127,7 +136,8 @@ export function stepDown(state: PaxosState, why: string): void {
     const { token, to } = reign.handover
     state.endedHandover = { token, to, untilTick: state.ticks + 2 * state.config.timing.electionTicks }
   }
-  if (reign.change) state.controls.push({ token: reign.change.token, outcome: { kind: 'unknown', why: 'leadership-lost' } })
+  if (reign.change)
+    state.controls.push({ token: reign.change.token, outcome: { kind: 'unknown', why: 'leadership-lost' } })
   state.election.resetTimer(state.ticks)
   state.election.isHeartbeatDue = true
   state.setRole('follower', why)

@@ -5,10 +5,17 @@ import { paxosGroup, type PaxosGroup } from '../../../test/group/paxos'
 const FIVE = ['a', 'b', 'c', 'd', 'e']
 
 /**
- * The first leader's last value reached only one member. The others elected another leader while the first one stood still, and that one's
- * value is chosen in the same slot. The first leader hears of it from everyone but the new leader.
+ * The first leader's last value reached only one member. The others elected another leader while the first one stood
+ * still, and that one's value is chosen in the same slot. The first leader hears of it from everyone but the new
+ * leader.
  */
-function leftBehind(snapshots: boolean): { group: PaxosGroup; old: string; loyal: string; rest: readonly string[]; lost: number } {
+function leftBehind(snapshots: boolean): {
+  group: PaxosGroup
+  old: string
+  loyal: string
+  rest: readonly string[]
+  lost: number
+} {
   const group = paxosGroup({ ids: FIVE, limits: { trailingEntriesMax: 0 } })
   const old = group.elect()
   const [loyal, ...rest] = FIVE.filter((id) => id !== old) as [string, string, string, string]
@@ -34,7 +41,10 @@ function leftBehind(snapshots: boolean): { group: PaxosGroup; old: string; loyal
 }
 
 describe('a leader that was deposed without hearing of it', () => {
-  it.each([['from the log', false], ['by a snapshot', true]])('and learns what was chosen after it %s tells no one that its own value was', (_, snapshots) => {
+  it.each([
+    ['from the log', false],
+    ['by a snapshot', true],
+  ])('and learns what was chosen after it %s tells no one that its own value was', (_, snapshots) => {
     const { group, old, loyal, rest, lost } = leftBehind(snapshots)
     for (let i = 0; i < 4; i++) {
       for (const id of rest) group.node(id).tick()

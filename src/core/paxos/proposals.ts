@@ -1,4 +1,6 @@
-/** The proposals of clients at this member: those that wait for a slot, and those in a slot whose fate is not yet known. */
+/**
+ * The proposals of clients at this member: those that wait for a slot, and those in a slot whose fate is not yet known.
+ */
 import type { MachineLimits, ProposalRefusal, RefusedProposal } from '../machine'
 import type { Ballot } from './ballot'
 import { SLOT_OVERHEAD_BYTES } from './slot-log'

@@ -27,14 +27,22 @@ describe('a leader', () => {
     group.node(leader).flush()
     const accepts = sent.filter(({ kind }) => kind === 'accept').map(({ bytes }) => decodeMessage(bytes))
     expect(accepts).toHaveLength(2)
-    for (const accept of accepts) expect(accept?.kind === 'accept' && accept.entries.map(({ slot }) => slot)).toEqual([1, 2, 3])
+    for (const accept of accepts)
+      expect(accept?.kind === 'accept' && accept.entries.map(({ slot }) => slot)).toEqual([1, 2, 3])
     group.settle()
-    expect(tokens.map((token) => group.outcomes.get(token))).toMatchObject([{ reply: '0' }, { reply: '1' }, { reply: '2' }])
+    expect(tokens.map((token) => group.outcomes.get(token))).toMatchObject([
+      { reply: '0' },
+      { reply: '1' },
+      { reply: '2' },
+    ])
   })
 
   it('keeps to the window: it proposes alpha slots beyond what is chosen, and the rest waits', () => {
     const { group, leader } = led({ options: { alpha: 4 } })
-    group.partition([leader], ABC.filter((id) => id !== leader))
+    group.partition(
+      [leader],
+      ABC.filter((id) => id !== leader),
+    )
     const tokens = group.propose(leader, ...Array.from({ length: 10 }, (_, i) => `x=${i}`))
     group.settle()
     expect(group.node(leader).machine.status().lastIndex).toBe(4)
@@ -53,7 +61,11 @@ describe('a leader', () => {
   })
 
   it('refuses what goes beyond its limit of bytes, and tells who leads where it does not', () => {
-    const { group, leader, others: [other] } = led({ limits: { uncommittedBytesMax: 100 } })
+    const {
+      group,
+      leader,
+      others: [other],
+    } = led({ limits: { uncommittedBytesMax: 100 } })
     const [first, second] = group.propose(leader, `x=${'1'.repeat(90)}`, 'x=2')
     const [third] = group.propose(other, 'x=3')
     group.run(5)
@@ -62,20 +74,31 @@ describe('a leader', () => {
     expect(group.outcomes.get(third as number)).toEqual({ kind: 'not-leader', leaderId: leader })
   })
 
-  it.each([{ forwarding: false }, { forwarding: true }])('takes a large command where it would take a small one (forwarding: $forwarding)', ({ forwarding }) => {
-    const { group, leader } = led({ options: { forwarding }, limits: { uncommittedBytesMax: 100 } })
-    group.run(4)
-    const asked = forwarding ? ABC.find((id) => id !== leader) as string : leader
-    const tokens = group.propose(asked, 'x=1', `x=${'2'.repeat(200)}`, 'x=3')
-    group.run(5)
-    expect(tokens.map((token) => group.outcomes.get(token))).toMatchObject([{ kind: 'applied' }, { kind: 'applied' }, { kind: 'busy' }])
-  })
+  it.each([{ forwarding: false }, { forwarding: true }])(
+    'takes a large command where it would take a small one (forwarding: $forwarding)',
+    ({ forwarding }) => {
+      const { group, leader } = led({ options: { forwarding }, limits: { uncommittedBytesMax: 100 } })
+      group.run(4)
+      const asked = forwarding ? (ABC.find((id) => id !== leader) as string) : leader
+      const tokens = group.propose(asked, 'x=1', `x=${'2'.repeat(200)}`, 'x=3')
+      group.run(5)
+      expect(tokens.map((token) => group.outcomes.get(token))).toMatchObject([
+        { kind: 'applied' },
+        { kind: 'applied' },
+        { kind: 'busy' },
+      ])
+    },
+  )
 })
 
 describe('a new leader', () => {
   /** A leader whose accepts reach only some slots at one other member, and that then is gone. */
   function leftBehind() {
-    const { group, leader, others: [heir, third] } = led({ limits: { appendBytesMax: 1 } })
+    const {
+      group,
+      leader,
+      others: [heir, third],
+    } = led({ limits: { appendBytesMax: 1 } })
     group.cutLink(leader, third)
     const tokens = group.propose(leader, 'x=1', 'x=2', 'x=3')
     group.node(leader).flush()
@@ -97,12 +120,15 @@ describe('a new leader', () => {
     group.run(60)
     const next = group.leaders()[0] as string
     expect([heir, third]).toContain(next)
-    const kinds = group.node(next).machine.entries(1, 4).map(({ kind }) => kind)
+    const kinds = group
+      .node(next)
+      .machine.entries(1, 4)
+      .map(({ kind }) => kind)
     expect(kinds).toEqual(['command', 'no-op', 'command'])
     expect(group.node(next).state.commands).toEqual(['x=1', 'x=3'])
   })
 
-  it('settles the old leader\'s proposals each by its own slot: taken over or lost for certain', () => {
+  it("settles the old leader's proposals each by its own slot: taken over or lost for certain", () => {
     const { group, leader, heir, third, tokens } = leftBehind()
     group.partition([leader], [heir, third])
     group.node(leader).sync()
@@ -114,7 +140,11 @@ describe('a new leader', () => {
   })
 
   it('that cannot learn what a dead acceptor reported as chosen tries again with those who are there', () => {
-    const { group, leader, others: [heir, third] } = led()
+    const {
+      group,
+      leader,
+      others: [heir, third],
+    } = led()
     group.run(5)
     // The old leader and the third have chosen a value; only the old leader knows, and the heir has not heard of it.
     group.cutLink(leader, heir)
@@ -129,7 +159,8 @@ describe('a new leader', () => {
     expect(group.node(leader).machine.status().committedIndex).toBe(1)
     group.heal()
     group.packets = []
-    const isAsking = ({ kind, from }: Packet): boolean => kind === 'learn' && from === heir && group.node(heir).machine.status().role === 'candidate'
+    const isAsking = ({ kind, from }: Packet): boolean =>
+      kind === 'learn' && from === heir && group.node(heir).machine.status().role === 'candidate'
     group.control(leader, { kind: 'transfer-leadership', to: heir })
     for (let i = 0; i < 30 && !group.packets.some(isAsking); i++) {
       // The third is there, but the prepare does not reach it, nor does it tell what it has accepted.

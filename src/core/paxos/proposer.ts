@@ -1,6 +1,6 @@
 /**
- * The proposer's phase 2 (the commander of Paxos Made Moderately Complex, section 2.2): puts values into slots, sends them to the
- * acceptors within the limits of the flow, and counts who has accepted them.
+ * The proposer's phase 2 (the commander of Paxos Made Moderately Complex, section 2.2): puts values into slots, sends
+ * them to the acceptors within the limits of the flow, and counts who has accepted them.
  */
 import type { PeerFlow } from './flow'
 import { advanceChosen } from './learner'
@@ -21,7 +21,8 @@ export function fillSlots(state: PaxosState, reign: Reign): void {
   const { log, history, options } = state
   // Slots may have been chosen by what others proposed.
   reign.nextSlot = Math.max(reign.nextSlot, log.chosen + 1)
-  // The voters of a later configuration may know of choices that this leader does not: those are learned, never proposed against.
+  // The voters of a later configuration may know of choices that this leader does not: those are learned, never
+  // proposed against.
   if (reign.isBehindReports) return
   while (reign.nextSlot <= log.chosen + options.alpha) {
     const slot = reign.nextSlot
@@ -50,7 +51,8 @@ export function canFillSlots(state: PaxosState): boolean {
 
 /** What goes into the next slot that nothing was reported for. */
 function nextValue(state: PaxosState, reign: Reign): QueuedValue | null {
-  // Earlier slots than one that is adopted may hold nothing that a client waits for, but must hold something (section 3 of Paxos Made Simple).
+  // Earlier slots than one that is adopted may hold nothing that a client waits for, but must hold something (section 3
+  // of Paxos Made Simple).
   if (reign.nextSlot <= reign.recoveredTo) return NO_OP
   const value = reign.handover ? null : state.proposals.dequeue()
   if (value) return value
@@ -90,7 +92,11 @@ export function replicate(state: PaxosState, reign: Reign): void {
       }
       state.send(id, last)
       flow.chosenSent = Math.max(flow.chosenSent, last.chosen)
-      flow.sent((last.entries.at(-1) as Accepted).slot, last.entries.reduce((sum, entry) => sum + entryBytes(entry), 0), ticks)
+      flow.sent(
+        (last.entries.at(-1) as Accepted).slot,
+        last.entries.reduce((sum, entry) => sum + entryBytes(entry), 0),
+        ticks,
+      )
     }
   }
 }
@@ -111,8 +117,10 @@ export function tickProposer(state: PaxosState, reign: Reign): void {
   if (!reign.isLeading) return
   for (const flow of reign.flows.values()) {
     tellChosen(state, reign, flow)
-    if (flow.inflights.count > 0 && ticks - flow.progressTick >= RESEND_HEARTBEATS * heartbeatTicks) flow.sendAgain(ticks)
-    else if (flow.inflights.count === 0 && flow.match < log.chosen && flow.state === 'replicate') flow.state = 'catch-up'
+    if (flow.inflights.count > 0 && ticks - flow.progressTick >= RESEND_HEARTBEATS * heartbeatTicks)
+      flow.sendAgain(ticks)
+    else if (flow.inflights.count === 0 && flow.match < log.chosen && flow.state === 'replicate')
+      flow.state = 'catch-up'
   }
 }
 
@@ -155,4 +163,3 @@ function count(state: PaxosState, reign: Reign, id: string, from: number, to: nu
   }
   if (isNews) advanceChosen(state)
 }
-

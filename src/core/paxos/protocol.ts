@@ -6,12 +6,24 @@ import { PaxosRecovery } from './recovery'
 import type { PaxosOptions } from './types'
 
 /** Lease times are of an election timeout of ten ticks or more. */
-export const PAXOS_OPTIONS: PaxosOptions = { alpha: 1024, reads: 'quorum', leaseTicks: 10, leaseDriftTicks: 3, forwarding: false, restartedBallot: null, forced: null, isWatched: false }
+export const PAXOS_OPTIONS: PaxosOptions = {
+  alpha: 1024,
+  reads: 'quorum',
+  leaseTicks: 10,
+  leaseDriftTicks: 3,
+  forwarding: false,
+  restartedBallot: null,
+  forced: null,
+  isWatched: false,
+}
 
 export function paxosProtocol(options: Partial<PaxosOptions> = {}): Protocol<PaxosMachine> {
   const all: PaxosOptions = { ...PAXOS_OPTIONS, ...options }
   assert(Number.isSafeInteger(all.alpha) && all.alpha > 0, 'the window holds at least one slot')
-  assert(all.leaseDriftTicks >= 2 && all.leaseTicks > all.leaseDriftTicks, 'a lease outlasts its drift, of which one tick is its resolution')
+  assert(
+    all.leaseDriftTicks >= 2 && all.leaseTicks > all.leaseDriftTicks,
+    'a lease outlasts its drift, of which one tick is its resolution',
+  )
   return {
     name: 'paxos',
     recover: (config) => {

@@ -1,4 +1,7 @@
-/** What the leader does for linearizable reads, with and without a lease; and what another member does with a read of its clients. */
+/**
+ * What the leader does for linearizable reads, with and without a lease; and what another member does with a read of
+ * its clients.
+ */
 import type { Reader, ReadRound } from './reads'
 import type { Reign } from './reign'
 import type { PaxosState } from './state'
@@ -9,7 +12,10 @@ export function isWindowPrepared(state: PaxosState, reign: Reign): boolean {
   return state.window.every((configuration) => reign.isPreparedFor(configuration))
 }
 
-/** The leader knows of everything that was chosen before its reign: phase 1 is done for the window, and all it found is chosen. */
+/**
+ * The leader knows of everything that was chosen before its reign: phase 1 is done for the window, and all it found is
+ * chosen.
+ */
 export function knowsThePast(state: PaxosState, reign: Reign): boolean {
   return state.log.chosen >= reign.recoveredTo && isWindowPrepared(state, reign)
 }
@@ -34,8 +40,8 @@ export function serveReads(state: PaxosState, reign: Reign): void {
 }
 
 /**
- * A quorum of acceptors refuses other ballots until this leader's own clock says so, less the bound of the drift; counted from when the
- * leader asked, which is before any of them granted (Paxos Made Live, section 5.2).
+ * A quorum of acceptors refuses other ballots until this leader's own clock says so, less the bound of the drift;
+ * counted from when the leader asked, which is before any of them granted (Paxos Made Live, section 5.2).
  */
 export function hasLease(state: PaxosState, reign: Reign): boolean {
   const { reads, leaseTicks, leaseDriftTicks } = state.options
@@ -60,7 +66,8 @@ function askToConfirm(state: PaxosState, reign: Reign): void {
 export function tickReads(state: PaxosState, reign: Reign): void {
   const { options, ticks } = state
   if ((ticks - reign.sinceTick) % state.config.timing.heartbeatTicks !== 0) return
-  for (const [round, tick] of reign.roundTicks) if (tick + 2 * options.leaseTicks < ticks) reign.roundTicks.delete(round)
+  for (const [round, tick] of reign.roundTicks)
+    if (tick + 2 * options.leaseTicks < ticks) reign.roundTicks.delete(round)
   reign.reads.beginAgainUnless((id) => state.window.some(({ quorum }) => quorum.voters.includes(id)))
   if (options.reads === 'lease' && !reign.hasForfeitedLease) {
     reign.reads.newest++
@@ -82,16 +89,29 @@ export function receiveConfirmed(state: PaxosState, from: string, { ballot, roun
 
 function confirmReads(state: PaxosState, reign: Reign): void {
   const { reads } = reign
-  const confirmed = reads.takeConfirmed((id) => (id === state.id ? reads.newest : reign.flows.get(id)?.roundConfirmed ?? 0))
+  const confirmed = reads.takeConfirmed((id) =>
+    id === state.id ? reads.newest : (reign.flows.get(id)?.roundConfirmed ?? 0),
+  )
   for (const round of confirmed) answer(state, reign, round)
 }
 
-function answer(state: PaxosState, reign: Reign, { number: round, index, readers }: Omit<ReadRound, 'configurations'>): void {
+function answer(
+  state: PaxosState,
+  reign: Reign,
+  { number: round, index, readers }: Omit<ReadRound, 'configurations'>,
+): void {
   const tokens: number[] = []
   state.fact({ kind: 'read-safe', ballot: reign.ballot, round, index })
   for (const reader of readers) {
     if (reader.kind === 'own') tokens.push(reader.token)
-    else state.send(reader.id, { kind: 'read-index', incarnation: reader.incarnation, sequence: reader.sequence, isSafe: true, index })
+    else
+      state.send(reader.id, {
+        kind: 'read-index',
+        incarnation: reader.incarnation,
+        sequence: reader.sequence,
+        isSafe: true,
+        index,
+      })
   }
   if (tokens.length > 0) state.safeReads.push({ index, tokens })
 }
@@ -100,15 +120,27 @@ function answer(state: PaxosState, reign: Reign, { number: round, index, readers
 export function refuseReaders(state: PaxosState, readers: readonly Reader[]): void {
   for (const reader of readers) {
     if (reader.kind === 'own') state.droppedReads.push(reader.token)
-    else state.send(reader.id, { kind: 'read-index', incarnation: reader.incarnation, sequence: reader.sequence, isSafe: false, index: 0 })
+    else
+      state.send(reader.id, {
+        kind: 'read-index',
+        incarnation: reader.incarnation,
+        sequence: reader.sequence,
+        isSafe: false,
+        index: 0,
+      })
   }
 }
 
 /** From a member that has a read of its clients. */
-export function receiveReadRequest(state: PaxosState, from: string, { ballot, incarnation, sequence }: ReadRequest): void {
+export function receiveReadRequest(
+  state: PaxosState,
+  from: string,
+  { ballot, incarnation, sequence }: ReadRequest,
+): void {
   const { reign } = state
   const reader: Reader = { kind: 'peer', id: from, incarnation, sequence }
-  const isServed = reign?.isLeading && reign.ballot === ballot && reign.reads.waiting < state.config.limits.readsWaitingMax
+  const isServed =
+    reign?.isLeading && reign.ballot === ballot && reign.reads.waiting < state.config.limits.readsWaitingMax
   if (isServed) reign.reads.add(reader)
   else refuseReaders(state, [reader])
 }

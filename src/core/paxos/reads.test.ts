@@ -31,7 +31,10 @@ describe('a read', () => {
 
   it('is not answered by a leader that a quorum does not confirm', () => {
     const { group, leader } = led()
-    group.partition([leader], ABC.filter((id) => id !== leader))
+    group.partition(
+      [leader],
+      ABC.filter((id) => id !== leader),
+    )
     const read = group.read(leader)
     group.settle()
     expect(group.outcomes.get(read)).toBeUndefined()
@@ -49,7 +52,11 @@ describe('a read', () => {
   })
 
   it('waits at a new leader until what phase 1 found is chosen', () => {
-    const { group, leader: first, others: [heir, third] } = led()
+    const {
+      group,
+      leader: first,
+      others: [heir, third],
+    } = led()
     group.propose(first, 'x=1')
     group.node(first).flush()
     group.deliverAll()
@@ -76,7 +83,11 @@ describe('a read', () => {
   })
 
   it('goes from any member to the leader, where forwarding is on', () => {
-    const { group, leader, others: [other] } = led({ options: { forwarding: true } })
+    const {
+      group,
+      leader,
+      others: [other],
+    } = led({ options: { forwarding: true } })
     group.propose(leader, 'x=1')
     group.run(5)
     const read = group.read(other)
@@ -97,7 +108,10 @@ describe('with leases', () => {
   it('a read takes no message', () => {
     const { group, leader } = led({ options })
     group.run(6)
-    group.partition([leader], ABC.filter((id) => id !== leader))
+    group.partition(
+      [leader],
+      ABC.filter((id) => id !== leader),
+    )
     const read = group.read(leader)
     group.node(leader).flush()
     expect(group.outcomes.get(read)).toMatchObject({ kind: 'answered' })
@@ -106,7 +120,10 @@ describe('with leases', () => {
   it('a leader that hears no one stops answering before any other can lead', () => {
     const { group, leader } = led({ options })
     group.run(6)
-    group.partition([leader], ABC.filter((id) => id !== leader))
+    group.partition(
+      [leader],
+      ABC.filter((id) => id !== leader),
+    )
     expectReadsToEndBeforeAnotherLeads(group, leader)
   })
 
@@ -139,33 +156,53 @@ describe('with leases', () => {
     expectReadsToEndBeforeAnotherLeads(group, leader)
   })
 
-  it.each([['it has heard of as its leader', []], ['it has accepted from', ['accept']]] as const)(
-    'an acceptor keeps the lease that it granted even from a later leader that %s', (_, more) => {
-      const group = paxosGroup({ ids: ABC, options })
-      const { machine } = group.node('c')
-      const heartbeat = { isQuorumConnected: true, isTrusting: true, hearsYou: true, chosen: 0, last: 0 }
-      const [ballot, later] = [ballotOf(1, 0), ballotOf(2, 1)]
-      const hear = (from: string, ...messages: Message[]): string[] => {
-        for (const message of messages) machine.receive(from, encodeMessage(message))
-        group.node('c').flush()
-        group.node('c').sync()
-        return group.packets.splice(0).filter(({ to }) => to === from).map(({ kind }) => kind)
-      }
-      expect(hear('a', { kind: 'heartbeat', ...heartbeat, leads: ballot, leader: ballot }, { kind: 'confirm', ballot, round: 1 })).toContain('confirmed')
-      // Prepared by members of an earlier configuration, among which the lease holder has no say.
-      const accept: Message = { kind: 'accept', ballot: later, chosen: 0, entries: [{ slot: 1, ballot: later, origin: later, kind: 'no-op', data: new Uint8Array(0) }] }
-      hear('b', { kind: 'heartbeat', ...heartbeat, leads: later, leader: later }, ...more.map(() => accept))
-      const prepare = { kind: 'prepare', ballot: later, from: 1, released: 0 } as const
-      for (let tick = 0; tick < options.leaseTicks; tick++) {
-        const heard = hear('b', { kind: 'confirm', ballot: later, round: 1 }, prepare)
-        expect(heard.filter((kind) => kind === 'promise' || kind === 'confirmed')).toEqual([])
-        machine.tick()
-      }
-      expect(hear('b', prepare)).toContain('promise')
-    })
+  it.each([
+    ['it has heard of as its leader', []],
+    ['it has accepted from', ['accept']],
+  ] as const)('an acceptor keeps the lease that it granted even from a later leader that %s', (_, more) => {
+    const group = paxosGroup({ ids: ABC, options })
+    const { machine } = group.node('c')
+    const heartbeat = { isQuorumConnected: true, isTrusting: true, hearsYou: true, chosen: 0, last: 0 }
+    const [ballot, later] = [ballotOf(1, 0), ballotOf(2, 1)]
+    const hear = (from: string, ...messages: Message[]): string[] => {
+      for (const message of messages) machine.receive(from, encodeMessage(message))
+      group.node('c').flush()
+      group.node('c').sync()
+      return group.packets
+        .splice(0)
+        .filter(({ to }) => to === from)
+        .map(({ kind }) => kind)
+    }
+    expect(
+      hear(
+        'a',
+        { kind: 'heartbeat', ...heartbeat, leads: ballot, leader: ballot },
+        { kind: 'confirm', ballot, round: 1 },
+      ),
+    ).toContain('confirmed')
+    // Prepared by members of an earlier configuration, among which the lease holder has no say.
+    const accept: Message = {
+      kind: 'accept',
+      ballot: later,
+      chosen: 0,
+      entries: [{ slot: 1, ballot: later, origin: later, kind: 'no-op', data: new Uint8Array(0) }],
+    }
+    hear('b', { kind: 'heartbeat', ...heartbeat, leads: later, leader: later }, ...more.map(() => accept))
+    const prepare = { kind: 'prepare', ballot: later, from: 1, released: 0 } as const
+    for (let tick = 0; tick < options.leaseTicks; tick++) {
+      const heard = hear('b', { kind: 'confirm', ballot: later, round: 1 }, prepare)
+      expect(heard.filter((kind) => kind === 'promise' || kind === 'confirmed')).toEqual([])
+      machine.tick()
+    }
+    expect(hear('b', prepare)).toContain('promise')
+  })
 
   it('a handover gives the lease up at once and for good', () => {
-    const { group, leader, others: [to] } = led({ options })
+    const {
+      group,
+      leader,
+      others: [to],
+    } = led({ options })
     group.run(6)
     const token = group.control(leader, { kind: 'transfer-leadership', to })
     const read = group.read(leader)

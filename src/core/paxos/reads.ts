@@ -1,7 +1,8 @@
 /**
- * Linearizable reads: reads of one turn share a round. The leader notes what is chosen, then asks acceptors whether they have promised a
- * later ballot. When a quorum of every configuration in the window has not, nothing unknown to the leader was chosen before the round
- * began, and the noted index is safe (ReadIndex of Ongaro's thesis, section 6.4, with ballots for terms).
+ * Linearizable reads: reads of one turn share a round. The leader notes what is chosen, then asks acceptors whether
+ * they have promised a later ballot. When a quorum of every configuration in the window has not, nothing unknown to the
+ * leader was chosen before the round began, and the noted index is safe (ReadIndex of Ongaro's thesis, section 6.4,
+ * with ballots for terms).
  */
 import type { Configuration } from './configuration'
 
@@ -64,7 +65,10 @@ export class ReadRounds {
     return confirmed
   }
 
-  /** Voters that have left the window may never answer. If the oldest round waits for one, all reads go into the next round. */
+  /**
+   * Voters that have left the window may never answer. If the oldest round waits for one, all reads go into the next
+   * round.
+   */
   beginAgainUnless(isVoter: (id: string) => boolean): void {
     if (this.#rounds[0]?.configurations.every(({ quorum }) => quorum.voters.every(isVoter)) !== false) return
     for (const reader of this.drop()) this.add(reader)

@@ -3,7 +3,13 @@ import type { MemberChange } from '../machine'
 import { decodeMessage, encodeMessage } from './message-codec'
 import { ABC, led, paxosGroup, type PaxosGroup } from '../../../test/group/paxos'
 
-const set = (id: string, member: 'voter' | 'learner' | 'witness' = 'voter', promote = false): MemberChange => ({ kind: 'set', id, address: `memory:${id}`, member, promote })
+const set = (id: string, member: 'voter' | 'learner' | 'witness' = 'voter', promote = false): MemberChange => ({
+  kind: 'set',
+  id,
+  address: `memory:${id}`,
+  member,
+  promote,
+})
 const remove = (id: string): MemberChange => ({ kind: 'remove', id })
 
 function changed(group: PaxosGroup, at: string, ...changes: MemberChange[]): unknown {
@@ -96,14 +102,29 @@ describe('a change of members', () => {
     expect(votersAt(group, next)).toEqual(['a', 'b', 'c', 'd'])
   })
 
-  it.each([['a', 'b'], ['a', 'b', 'c', 'd', 'e']].flatMap((ids) => [[ids, 'the leader'], [ids, 'another']] as const))('of %j leaves %s alone, and a restart does not ask for those who left', (ids, who) => {
+  it.each(
+    [
+      ['a', 'b'],
+      ['a', 'b', 'c', 'd', 'e'],
+    ].flatMap(
+      (ids) =>
+        [
+          [ids, 'the leader'],
+          [ids, 'another'],
+        ] as const,
+    ),
+  )('of %j leaves %s alone, and a restart does not ask for those who left', (ids, who) => {
     const group = paxosGroup({ ids, options: { alpha: 64 } })
     const leader = group.elect()
     group.propose(leader, 'x=1')
     group.run(20)
-    const left = who === 'the leader' ? leader : ids.find((id) => id !== leader) as string
+    const left = who === 'the leader' ? leader : (ids.find((id) => id !== leader) as string)
     const gone = ids.filter((id) => id !== left)
-    const token = group.control(leader, { kind: 'change-members', changes: gone.map((id) => ({ kind: 'remove' as const, id })), mode: 'auto' })
+    const token = group.control(leader, {
+      kind: 'change-members',
+      changes: gone.map((id) => ({ kind: 'remove' as const, id })),
+      mode: 'auto',
+    })
     for (let i = 0; i < 100 && !group.outcomes.has(token); i++) group.run(1)
     expect(group.outcomes.get(token)).toMatchObject({ kind: 'done' })
     for (const id of gone) group.node(id).crash()
@@ -132,7 +153,11 @@ describe('a change of members', () => {
   })
 
   it('is refused for a reason that is said', () => {
-    const { group, leader, others: [other] } = led()
+    const {
+      group,
+      leader,
+      others: [other],
+    } = led()
     expect(changed(group, other, set('d'))).toEqual({ kind: 'not-leader', leaderId: leader })
     expect(changed(group, leader, remove('z'))).toMatchObject({ code: 'no-such-member' })
     expect(changed(group, leader, set('a'))).toMatchObject({ code: 'nothing-to-do' })
@@ -179,7 +204,11 @@ describe('a change of members', () => {
 
 describe('a handover', () => {
   it('goes to whom it is asked to, without a pause of an election', () => {
-    const { group, leader, others: [to] } = led()
+    const {
+      group,
+      leader,
+      others: [to],
+    } = led()
     const token = group.control(leader, { kind: 'transfer-leadership', to })
     group.run(2)
     expect(group.leaders()).toEqual([to])
@@ -187,7 +216,11 @@ describe('a handover', () => {
   })
 
   it('is given up where the target is gone, and the leader goes on', () => {
-    const { group, leader, others: [to] } = led()
+    const {
+      group,
+      leader,
+      others: [to],
+    } = led()
     group.node(to).crash()
     const token = group.control(leader, { kind: 'transfer-leadership', to })
     const [busy] = group.propose(leader, 'x=1')

@@ -1,4 +1,7 @@
-/** Changes of members: what the leader accepts, and what every member does when one is chosen and when it comes into force. */
+/**
+ * Changes of members: what the leader accepts, and what every member does when one is chosen and when it comes into
+ * force.
+ */
 import type { ControlOutcome, MemberChange } from '../machine'
 import { ORDINALS_MAX } from './ballot'
 import { Configuration, VOTERS_MAX, type Member, type Survivors } from './configuration'
@@ -12,7 +15,12 @@ import type { PaxosState } from './state'
 type Refused = Extract<ControlOutcome, { readonly kind: 'refused' }>
 const refused = (code: Refused['code'], message: string): Refused => ({ kind: 'refused', code, message })
 
-export function changeMembers(state: PaxosState, token: number, changes: readonly MemberChange[], mode: 'auto' | 'joint' | 'single'): void {
+export function changeMembers(
+  state: PaxosState,
+  token: number,
+  changes: readonly MemberChange[],
+  mode: 'auto' | 'joint' | 'single',
+): void {
   const { reign } = state
   const outcome = reign?.isLeading
     ? beginChange(state, reign, token, changes, mode)
@@ -22,15 +30,21 @@ export function changeMembers(state: PaxosState, token: number, changes: readonl
 
 /** Null where the change is on its way. */
 function beginChange(
-  state: PaxosState, reign: Reign, token: number, changes: readonly MemberChange[], mode: 'auto' | 'joint' | 'single',
+  state: PaxosState,
+  reign: Reign,
+  token: number,
+  changes: readonly MemberChange[],
+  mode: 'auto' | 'joint' | 'single',
 ): ControlOutcome | null {
   if (isChangeInFlight(state, reign)) return refused('change-in-flight', 'A change of members is already on its way.')
   if (reign.handover) return refused('change-in-flight', 'The leadership is being handed over.')
-  if (state.history.survivors !== null) return refused('not-ready', 'The members that are left are about to go on without the others.')
+  if (state.history.survivors !== null)
+    return refused('not-ready', 'The members that are left are about to go on without the others.')
   if (!knowsThePast(state, reign)) {
     return refused('not-ready', 'The leader is new and still settles what earlier leaders left behind.')
   }
-  if (mode === 'single' && changes.length !== 1) return refused('not-supported', 'A single step changes exactly one member.')
+  if (mode === 'single' && changes.length !== 1)
+    return refused('not-supported', 'A single step changes exactly one member.')
   const next = changed(state.history.newest.configuration, changes)
   if (!(next instanceof Configuration)) return next
   const problem = quorumProblem(state, next)
@@ -63,11 +77,20 @@ export function changed(before: Configuration, changes: readonly MemberChange[])
       members.delete(change.id)
       continue
     }
-    if (change.member === 'witness') return refused('not-supported', 'Paxos has no witnesses: every acceptor keeps the values that it accepts.')
-    if (!held && nextOrdinal >= ORDINALS_MAX) return refused('not-supported', `A group has at most ${ORDINALS_MAX} members over its whole life.`)
+    if (change.member === 'witness')
+      return refused('not-supported', 'Paxos has no witnesses: every acceptor keeps the values that it accepts.')
+    if (!held && nextOrdinal >= ORDINALS_MAX)
+      return refused('not-supported', `A group has at most ${ORDINALS_MAX} members over its whole life.`)
     const voter = change.member === 'voter'
     const ordinal = held?.ordinal ?? nextOrdinal++
-    members.set(change.id, { id: change.id, name: held?.name ?? change.id, address: change.address, voter, promote: !voter && change.promote, ordinal })
+    members.set(change.id, {
+      id: change.id,
+      name: held?.name ?? change.id,
+      address: change.address,
+      voter,
+      promote: !voter && change.promote,
+      ordinal,
+    })
   }
   const voters = [...members.values()].filter((member) => member.voter).length
   if (voters === 0) return refused('would-lose-quorum', 'A group needs at least one voter.')
@@ -80,7 +103,13 @@ function isSame(before: Configuration, after: ReadonlyMap<string, Member>): bool
   if (before.members.length !== after.size) return false
   return before.members.every((member) => {
     const next = after.get(member.id)
-    return next !== undefined && next.ordinal === member.ordinal && next.voter === member.voter && next.promote === member.promote && next.address === member.address
+    return (
+      next !== undefined &&
+      next.ordinal === member.ordinal &&
+      next.voter === member.voter &&
+      next.promote === member.promote &&
+      next.address === member.address
+    )
   })
 }
 
@@ -88,8 +117,11 @@ function isSame(before: Configuration, after: ReadonlyMap<string, Member>): bool
 function quorumProblem(state: PaxosState, next: Configuration): Refused | null {
   const { election, ticks } = state
   const known = state.history.newest.configuration
-  const isThere = (id: string): boolean => id === state.id || known.member(id) === undefined || election.isConnected(id, ticks)
-  return next.isQuorum(isThere) ? null : refused('would-lose-quorum', 'Too few of the voters after the change are connected to this leader.')
+  const isThere = (id: string): boolean =>
+    id === state.id || known.member(id) === undefined || election.isConnected(id, ticks)
+  return next.isQuorum(isThere)
+    ? null
+    : refused('would-lose-quorum', 'Too few of the voters after the change are connected to this leader.')
 }
 
 /** A change of members is chosen in `slot`. */
@@ -120,35 +152,48 @@ export function checkMembership(state: PaxosState): void {
     if (successor !== null) state.send(successor, { kind: 'take-over', ballot: reign.ballot })
     stepDown(state, 'this node is no voter any more')
   }
-  if (!state.reign) state.setRole('follower', current.isVoter(state.id) ? 'this node is a voter' : 'this node is no voter')
+  if (!state.reign)
+    state.setRole('follower', current.isVoter(state.id) ? 'this node is a voter' : 'this node is no voter')
 }
 
 /** Those who are left become the members, with those who were about to join. */
 function membersLeft(forced: Configuration, survivors: Survivors): Configuration {
   const left = forced.withoutLost()
   const joining = [...survivors].filter(([id]) => left.member(id) === undefined)
-  const next = changed(left, joining.map(([id, address]) => ({ kind: 'set', id, address, member: 'learner', promote: true })))
+  const next = changed(
+    left,
+    joining.map(([id, address]) => ({ kind: 'set', id, address, member: 'learner', promote: true })),
+  )
   return next instanceof Configuration ? next : left
 }
 
-/** A majority of the voters after the change knows that it is in force, so that those who left may end: none of them is asked again. */
+/**
+ * A majority of the voters after the change knows that it is in force, so that those who left may end: none of them is
+ * asked again.
+ */
 function isSettled(state: PaxosState, reign: Reign, { slot }: MemberChangeInFlight, current: Configuration): boolean {
   const last = slot + state.options.alpha - 1
   if (slot === 0 || state.log.chosen < last) return false
-  return current.isQuorum((id) => (id === state.id ? state.chosenDurable : reign.flows.get(id)?.chosen ?? 0) >= last)
+  return current.isQuorum((id) => (id === state.id ? state.chosenDurable : (reign.flows.get(id)?.chosen ?? 0)) >= last)
 }
 
-/** Changes that the leader begins by itself: learners that were to become voters and have caught up, and the end of a forced start. */
+/**
+ * Changes that the leader begins by itself: learners that were to become voters and have caught up, and the end of a
+ * forced start.
+ */
 export function tickMembers(state: PaxosState, reign: Reign): void {
   const { log, history, election, ticks } = state
   if (reign.handover || isChangeInFlight(state, reign) || log.chosen < reign.recoveredTo) return
-  if (history.survivors !== null) return proposeMembers(state, reign, 0, membersLeft(history.newest.configuration, history.survivors))
+  if (history.survivors !== null)
+    return proposeMembers(state, reign, 0, membersLeft(history.newest.configuration, history.survivors))
   const ready = history.newest.configuration.members.filter(({ id, promote }) => {
     const chosen = reign.flows.get(id)?.chosen ?? null
     return promote && chosen !== null && chosen + state.options.alpha >= log.chosen && election.isConnected(id, ticks)
   })
   const [first] = ready
   if (!first) return
-  const changes = [{ kind: 'set' as const, id: first.id, address: first.address, member: 'voter' as const, promote: false }]
+  const changes = [
+    { kind: 'set' as const, id: first.id, address: first.address, member: 'voter' as const, promote: false },
+  ]
   beginChange(state, reign, 0, changes, 'auto')
 }

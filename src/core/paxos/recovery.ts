@@ -1,9 +1,16 @@
 /**
- * Rebuilds an acceptor from its records, in the order written: a later acceptance of a slot replaces an earlier one, and a promise never goes
- * back. What was known to be chosen must be there, in a record or in a snapshot.
+ * Rebuilds an acceptor from its records, in the order written: a later acceptance of a slot replaces an earlier one,
+ * and a promise never goes back. What was known to be chosen must be there, in a record or in a snapshot.
  */
 import { fail, ok, type Result } from '../base'
-import { EPOCH_END, type MachineConfig, type MachineRecovery, type RecordLocation, type RecoveredRecord, type SnapshotHead } from '../machine'
+import {
+  EPOCH_END,
+  type MachineConfig,
+  type MachineRecovery,
+  type RecordLocation,
+  type RecoveredRecord,
+  type SnapshotHead,
+} from '../machine'
 import type { Ballot } from './ballot'
 import { Configuration, ConfigurationHistory } from './configuration'
 import { decodeConfiguration, decodeSnapshotMeta, type SnapshotMeta } from './configuration-codec'
@@ -77,7 +84,10 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
   snapshot(head: SnapshotHead): Result<undefined, 'corrupt'> {
     const meta = decodeSnapshotMeta(head.meta)
     if (!meta) return corrupt('The configuration in a snapshot cannot be read.')
-    if (meta.alpha !== this.#options.alpha) return corrupt(`The group was created with a window of ${meta.alpha} slots, and this node has ${this.#options.alpha}.`)
+    if (meta.alpha !== this.#options.alpha)
+      return corrupt(
+        `The group was created with a window of ${meta.alpha} slots, and this node has ${this.#options.alpha}.`,
+      )
     if (this.#snapshot && head.index < this.#snapshot.index) return ok()
     this.#snapshot = { index: head.index, meta }
     for (const slot of this.#memberChanges.keys()) if (slot <= head.index) this.#memberChanges.delete(slot)
@@ -96,21 +106,34 @@ export class PaxosRecovery implements MachineRecovery<PaxosMachine> {
     if (this.#missing > applied) return corrupt(`Slot ${this.#missing} was chosen and is missing.`)
     const { forced } = this.#options
     const founded = [{ from: 0, configuration: Configuration.initial(this.#config.members) }]
-    const history = new ConfigurationHistory(this.#snapshot?.meta.steps ?? founded, forced && new Map(forced.survivors.map(({ id, address }) => [id, address])))
+    const history = new ConfigurationHistory(
+      this.#snapshot?.meta.steps ?? founded,
+      forced && new Map(forced.survivors.map(({ id, address }) => [id, address])),
+    )
     for (const [slot, accepted] of [...this.#memberChanges].sort(([one], [other]) => one - other)) {
       const configuration = decodeConfiguration(accepted.data)
-      if (!configuration || slot + this.#options.alpha <= history.newest.from) return corrupt('A chosen change of members cannot be read.')
+      if (!configuration || slot + this.#options.alpha <= history.newest.from)
+        return corrupt('A chosen change of members cannot be read.')
       history.add(slot + this.#options.alpha, configuration)
     }
     const log = new SlotLog(this.#config.storage, this.#config.limits.logWindowBytesMax)
-    log.restore({ applied, chosen: this.#hardState.chosen, chosenIn: this.#chosenIn, located: this.#located, accepted: this.#accepted.values() })
+    log.restore({
+      applied,
+      chosen: this.#hardState.chosen,
+      chosenIn: this.#chosenIn,
+      located: this.#located,
+      accepted: this.#accepted.values(),
+    })
     log.highestBallot = this.#highestBallot
-    if (forced && log.last < forced.lastIndex) return corrupt(`The log ends at ${log.last}, before ${forced.lastIndex}.`)
-    if (forced && !history.newest.configuration.isVoter(this.#config.nodeId)) return corrupt('Only a member can go on without the majority.')
+    if (forced && log.last < forced.lastIndex)
+      return corrupt(`The log ends at ${log.last}, before ${forced.lastIndex}.`)
+    if (forced && !history.newest.configuration.isVoter(this.#config.nodeId))
+      return corrupt('Only a member can go on without the majority.')
     let { promised } = this.#hardState
     const { restartedBallot } = this.#options
     const isRestarted = restartedBallot !== null && promised > EPOCH_END
-    if (isRestarted && this.#highestBallot > restartedBallot) return corrupt(`The log holds values of a later ballot than ${restartedBallot}.`)
+    if (isRestarted && this.#highestBallot > restartedBallot)
+      return corrupt(`The log holds values of a later ballot than ${restartedBallot}.`)
     if (isRestarted) promised = restartedBallot
     // To accept in a ballot is to promise it.
     for (const { ballot } of this.#accepted.values()) promised = Math.max(promised, ballot)

@@ -17,10 +17,14 @@ export function refusalOf(state: PaxosState, from: string, message: Message): Fr
 
 function highestBallot(message: Message): Ballot {
   switch (message.kind) {
-    case 'refusal': return Math.max(message.ballot, message.promised)
-    case 'heartbeat': return Math.max(message.leads, message.leader)
-    case 'decided': return message.entries.reduce((highest, { ballot }) => Math.max(highest, ballot), 0)
-    default: return 'ballot' in message ? message.ballot : 0
+    case 'refusal':
+      return Math.max(message.ballot, message.promised)
+    case 'heartbeat':
+      return Math.max(message.leads, message.leader)
+    case 'decided':
+      return message.entries.reduce((highest, { ballot }) => Math.max(highest, ballot), 0)
+    default:
+      return 'ballot' in message ? message.ballot : 0
   }
 }
 
@@ -29,13 +33,19 @@ function highestSlot(message: Message): number {
   switch (message.kind) {
     case 'promise':
     case 'accept':
-    case 'decided': return Math.max(message.chosen, message.entries.at(-1)?.slot ?? 0)
-    case 'accepted': return Math.max(message.to, message.chosen)
-    case 'heartbeat': return Math.max(message.chosen, message.last)
-    case 'chosen': return message.chosen
+    case 'decided':
+      return Math.max(message.chosen, message.entries.at(-1)?.slot ?? 0)
+    case 'accepted':
+      return Math.max(message.to, message.chosen)
+    case 'heartbeat':
+      return Math.max(message.chosen, message.last)
+    case 'chosen':
+      return message.chosen
     case 'snapshot-offer':
-    case 'read-index': return message.index
-    default: return 0
+    case 'read-index':
+      return message.index
+    default:
+      return 0
   }
 }
 
@@ -46,26 +56,37 @@ function proposedIn(message: Message): Ballot {
     case 'accept':
     case 'chosen':
     case 'confirm':
-    case 'take-over': return message.ballot
-    case 'heartbeat': return message.leads
-    default: return 0
+    case 'take-over':
+      return message.ballot
+    case 'heartbeat':
+      return message.leads
+    default:
+      return 0
   }
 }
 
 function isOfAnother({ reign, election }: PaxosState, from: string, ballot: Ballot): boolean {
   if (ballot === 0) return false
-  return ballot === reign?.ballot || (ballot === election.leaderBallot && election.leaderId !== null && election.leaderId !== from)
+  return (
+    ballot === reign?.ballot ||
+    (ballot === election.leaderBallot && election.leaderId !== null && election.leaderId !== from)
+  )
 }
 
 function isPossible(state: PaxosState, message: Message): boolean {
   switch (message.kind) {
-    case 'promise': return (message.next === 0 || message.next > message.from) && message.entries.every(canStand)
+    case 'promise':
+      return (message.next === 0 || message.next > message.from) && message.entries.every(canStand)
     case 'accept':
-    case 'decided': return message.entries.every(canStand)
+    case 'decided':
+      return message.entries.every(canStand)
     // Nobody knows more slots to be chosen than it has.
-    case 'heartbeat': return message.chosen <= message.last
-    case 'snapshot-offer': return canGoOnFrom(state, message)
-    default: return true
+    case 'heartbeat':
+      return message.chosen <= message.last
+    case 'snapshot-offer':
+      return canGoOnFrom(state, message)
+    default:
+      return true
   }
 }
 
@@ -76,5 +97,10 @@ function canStand({ kind, data }: Accepted): boolean {
 /** Its slots decide about those up to alpha after them, and there is always somebody who can. */
 function canGoOnFrom({ options }: PaxosState, { index, meta }: SnapshotOffer): boolean {
   const found = decodeSnapshotMeta(meta)
-  return found !== null && found.steps.every(({ from, configuration }) => from <= index + options.alpha && configuration.quorum.voters.length > 0)
+  return (
+    found !== null &&
+    found.steps.every(
+      ({ from, configuration }) => from <= index + options.alpha && configuration.quorum.voters.length > 0,
+    )
+  )
 }

@@ -69,7 +69,10 @@ export class Reign {
     this.released = released
   }
 
-  /** An acceptor knows slots to be chosen that are not proposed in this reign: until they are learned, nothing can be proposed. */
+  /**
+   * An acceptor knows slots to be chosen that are not proposed in this reign: until they are learned, nothing can be
+   * proposed.
+   */
   get isBehindReports(): boolean {
     return this.nextSlot <= this.reportedChosen
   }
@@ -79,7 +82,11 @@ export class Reign {
     return configuration.isQuorum((id) => this.reports.get(id)?.isComplete ?? false)
   }
 
-  flow(id: string, limits: { readonly inflightMessagesMax: number; readonly inflightBytesMax: number }, tick: number): PeerFlow {
+  flow(
+    id: string,
+    limits: { readonly inflightMessagesMax: number; readonly inflightBytesMax: number },
+    tick: number,
+  ): PeerFlow {
     let flow = this.flows.get(id)
     if (!flow) {
       flow = new PeerFlow(id, this.startSlot, new Inflights(limits.inflightMessagesMax, limits.inflightBytesMax))

@@ -34,7 +34,8 @@ export class SlotLocations {
 
   oldest(): RecordLocation | null {
     let oldest: number | null = null
-    for (const location of this.#locations) if (location !== NOWHERE && (oldest === null || location < oldest)) oldest = location
+    for (const location of this.#locations)
+      if (location !== NOWHERE && (oldest === null || location < oldest)) oldest = location
     return oldest
   }
 

@@ -5,8 +5,13 @@ import { acceptedRecord } from './record-codec'
 import { SlotLog } from './slot-log'
 import type { Accepted } from './types'
 
-const entry = (slot: number, ballot: number, bytes = 0): Accepted =>
-  ({ slot, ballot, origin: ballot, kind: 'command', data: Uint8Array.from({ length: bytes }, () => ballot % 256) })
+const entry = (slot: number, ballot: number, bytes = 0): Accepted => ({
+  slot,
+  ballot,
+  origin: ballot,
+  kind: 'command',
+  data: Uint8Array.from({ length: bytes }, () => ballot % 256),
+})
 
 /** A log on records in memory, written slot by slot. */
 function make(windowBytesMax = 1_000_000) {
@@ -19,7 +24,9 @@ function make(windowBytesMax = 1_000_000) {
       records.push(acceptedRecord([each]))
       log.located(each.slot, each.slot, records.length - 1)
     }
-    return () => { for (const { slot, ballot } of entries) log.persisted(slot, slot, ballot) }
+    return () => {
+      for (const { slot, ballot } of entries) log.persisted(slot, slot, ballot)
+    }
   }
   return { log, write, records }
 }
@@ -59,37 +66,51 @@ describe('slots', () => {
   })
 
   it('are read back when they have left memory, and only what is chosen, applied and durable leaves', () => {
-    const step = fc.record({ count: fc.integer({ min: 1, max: 6 }), bytes: fc.nat(80), chooses: fc.boolean(), applies: fc.boolean(), syncs: fc.boolean(), anew: fc.boolean() })
-    fc.assert(fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
-      const { log, write } = make(200)
-      const model: Accepted[] = []
-      let pending: (() => void)[] = []
-      let ballot = 1
-      for (const { count, bytes, chooses, applies, syncs, anew } of steps) {
-        if (anew) ballot++
-        const from = anew ? log.chosen + 1 : log.last + 1
-        for (let slot = from; slot < from + count; slot++) {
-          const fresh = entry(slot, ballot, bytes)
-          model[slot] = fresh
-          log.put(fresh)
+    const step = fc.record({
+      count: fc.integer({ min: 1, max: 6 }),
+      bytes: fc.nat(80),
+      chooses: fc.boolean(),
+      applies: fc.boolean(),
+      syncs: fc.boolean(),
+      anew: fc.boolean(),
+    })
+    fc.assert(
+      fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
+        const { log, write } = make(200)
+        const model: Accepted[] = []
+        let pending: (() => void)[] = []
+        let ballot = 1
+        for (const { count, bytes, chooses, applies, syncs, anew } of steps) {
+          if (anew) ballot++
+          const from = anew ? log.chosen + 1 : log.last + 1
+          for (let slot = from; slot < from + count; slot++) {
+            const fresh = entry(slot, ballot, bytes)
+            model[slot] = fresh
+            log.put(fresh)
+          }
+          pending.push(write())
+          if (chooses)
+            for (let slot = log.chosen + 1; slot < from + count; slot++) {
+              const held = log.get(slot)
+              if (held) held.isChosen = true
+            }
+          while (log.advance()) {
+            /* all that can be */
+          }
+          if (applies)
+            for (let taken = log.takeChosen(150); taken.length > 0; taken = log.takeChosen(150))
+              log.appliedTo((taken.at(-1) as Accepted).slot)
+          if (syncs) {
+            for (const done of pending) done()
+            pending = []
+          }
+          expect(log.windowFirst).toBeLessThanOrEqual(Math.min(log.applied, log.chosen, log.durable) + 1)
+          if (log.chosen > 0) expect(log.read(1, log.chosen, 1_000_000)).toEqual(model.slice(1, log.chosen + 1))
         }
-        pending.push(write())
-        if (chooses) for (let slot = log.chosen + 1; slot < from + count; slot++) {
-          const held = log.get(slot)
-          if (held) held.isChosen = true
-        }
-        while (log.advance()) { /* all that can be */ }
-        if (applies) for (let taken = log.takeChosen(150); taken.length > 0; taken = log.takeChosen(150)) log.appliedTo((taken.at(-1) as Accepted).slot)
-        if (syncs) {
-          for (const done of pending) done()
-          pending = []
-        }
-        expect(log.windowFirst).toBeLessThanOrEqual(Math.min(log.applied, log.chosen, log.durable) + 1)
-        if (log.chosen > 0) expect(log.read(1, log.chosen, 1_000_000)).toEqual(model.slice(1, log.chosen + 1))
-      }
-      for (const done of pending) done()
-      expect(log.durable).toBe(log.last)
-    }))
+        for (const done of pending) done()
+        expect(log.durable).toBe(log.last)
+      }),
+    )
   })
 
   it('that are trimmed are gone, and the rest stays where it is', () => {
@@ -97,7 +118,9 @@ describe('slots', () => {
     for (let slot = 1; slot <= 6; slot++) log.put(entry(slot, 3))
     write()()
     log.markChosen(3, 6)
-    while (log.advance()) { /* all */ }
+    while (log.advance()) {
+      /* all */
+    }
     log.takeChosen(1_000_000)
     log.appliedTo(6)
     log.trim(4)

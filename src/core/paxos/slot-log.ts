@@ -1,6 +1,7 @@
 /**
- * A member's slots: what it has accepted in each as an acceptor, and which of them it knows to be chosen as a learner. Recent slots are in
- * memory, and all that are not chosen, applied and durable; older ones are read back from storage. Slots may have gaps.
+ * A member's slots: what it has accepted in each as an acceptor, and which of them it knows to be chosen as a learner.
+ * Recent slots are in memory, and all that are not chosen, applied and durable; older ones are read back from storage.
+ * Slots may have gaps.
  */
 import { assert, present } from '../base'
 import type { RecordLocation, RecordReader } from '../machine'
@@ -77,7 +78,10 @@ export class SlotLog {
   /** Accepts a value. It replaces what was accepted in an earlier ballot. */
   put(accepted: Accepted): Slot {
     const { slot } = accepted
-    assert(slot > this.chosen && slot >= this.#windowFirst, 'a slot whose value is known to be chosen is not written again')
+    assert(
+      slot > this.chosen && slot >= this.#windowFirst,
+      'a slot whose value is known to be chosen is not written again',
+    )
     const slots = this.#window
     const at = this.#head + slot - this.#windowFirst
     while (slots.length < at) slots.push(undefined)
@@ -94,7 +98,10 @@ export class SlotLog {
     return entry
   }
 
-  /** The leader of `ballot` says that all slots up to `index` are chosen: those accepted in its ballot hold what was chosen. */
+  /**
+   * The leader of `ballot` says that all slots up to `index` are chosen: those accepted in its ballot hold what was
+   * chosen.
+   */
   markChosen(ballot: Ballot, index: number): void {
     if (ballot !== this.#scannedBallot) {
       this.#scannedBallot = ballot
@@ -117,7 +124,10 @@ export class SlotLog {
     return entry.accepted
   }
 
-  /** Consecutive slots in memory from `from` up to but not including `to`, cut after `bytesMax`; at least one where there is one. */
+  /**
+   * Consecutive slots in memory from `from` up to but not including `to`, cut after `bytesMax`; at least one where
+   * there is one.
+   */
   slice(from: number, to: number, bytesMax: number): Accepted[] {
     const found: Accepted[] = []
     let bytes = 0

@@ -1,4 +1,7 @@
-/** A snapshot on its way to this member: it asks for the chunks it lacks, a few at a time, so that the sender keeps no state. */
+/**
+ * A snapshot on its way to this member: it asks for the chunks it lacks, a few at a time, so that the sender keeps no
+ * state.
+ */
 import type { ReceivedSnapshot } from '../machine'
 import type { PaxosState } from './state'
 import type { IncomingSnapshot, SnapshotChunk, SnapshotOffer, SnapshotRequest } from './types'
@@ -23,10 +26,17 @@ export function receiveSnapshotOffer(state: PaxosState, from: string, offer: Sna
   if (offer.index <= state.log.chosen || state.isInstalling || offer.stateBytes > limits.snapshotBytesMax) return
   // One at a time; a newer one only where the old one's sender has gone on to it.
   if (incoming && (incoming.from !== from || offer.index <= incoming.head.index)) return
-  if (offer.chunks > Math.max(1, offer.stateBytes) || decodeSnapshotMeta(offer.meta)?.alpha !== state.options.alpha) return
+  if (offer.chunks > Math.max(1, offer.stateBytes) || decodeSnapshotMeta(offer.meta)?.alpha !== state.options.alpha)
+    return
   const { index, stateBytes, chunks, stateHash, meta } = offer
   state.transfer.incoming = {
-    from, head: { index, stateBytes, chunks, stateHash, meta: meta.slice() }, chunks: [], received: 0, bytes: 0, nextToAsk: 0, progressTick: state.ticks,
+    from,
+    head: { index, stateBytes, chunks, stateHash, meta: meta.slice() },
+    chunks: [],
+    received: 0,
+    bytes: 0,
+    nextToAsk: 0,
+    progressTick: state.ticks,
   }
   askForChunks(state)
 }
@@ -56,7 +66,14 @@ export function receiveSnapshotRequest(state: PaxosState, from: string, request:
 
 export function receiveSnapshotChunk(state: PaxosState, from: string, { index, chunk, data }: SnapshotChunk): void {
   const { incoming } = state.transfer
-  if (!incoming || incoming.from !== from || incoming.head.index !== index || chunk >= incoming.head.chunks || incoming.chunks[chunk]) return
+  if (
+    !incoming ||
+    incoming.from !== from ||
+    incoming.head.index !== index ||
+    chunk >= incoming.head.chunks ||
+    incoming.chunks[chunk]
+  )
+    return
   if (incoming.bytes + data.length > incoming.head.stateBytes) {
     state.transfer.incoming = null
     return

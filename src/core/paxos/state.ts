@@ -1,6 +1,18 @@
-/** The state of one member; acceptor.ts, proposer.ts, learner.ts, ballot-election.ts and the files beside them act on it. */
+/**
+ * The state of one member; acceptor.ts, proposer.ts, learner.ts, ballot-election.ts and the files beside them act on
+ * it.
+ */
 import { assert } from '../base'
-import { INDEXES_RISE, Reach, type MachineConfig, type MachineEvent, type ReceivedSnapshot, type SafeReads, type ControlOutcome, type Frame } from '../machine'
+import {
+  INDEXES_RISE,
+  Reach,
+  type MachineConfig,
+  type MachineEvent,
+  type ReceivedSnapshot,
+  type SafeReads,
+  type ControlOutcome,
+  type Frame,
+} from '../machine'
 import { BALLOTS_RISE, ordinalOf, type Ballot } from './ballot'
 import type { Configuration, ConfigurationHistory } from './configuration'
 import { Election } from './election-state'
@@ -73,7 +85,13 @@ export class PaxosState {
   acceptances: { readonly asked: Ballot; readonly entry: Accepted }[] = []
   #written: HardState
 
-  constructor(config: MachineConfig, options: PaxosOptions, history: ConfigurationHistory, log: SlotLog, hardState: HardState) {
+  constructor(
+    config: MachineConfig,
+    options: PaxosOptions,
+    history: ConfigurationHistory,
+    log: SlotLog,
+    hardState: HardState,
+  ) {
     this.config = config
     this.options = options
     this.id = config.nodeId
@@ -88,14 +106,19 @@ export class PaxosState {
     this.#written = hardState
     this.forwards = new Forwards(config.random.integer(1, Number.MAX_SAFE_INTEGER))
     this.election = new Election(config.timing, config.random)
-    // What this member granted before it stopped, and to whom, is not known: it waits for as long as any lease can last.
+    // What this member granted before it stopped, and to whom, is not known: it waits for as long as any lease can
+    // last.
     if (options.reads === 'lease' && hardState.promised > 0) this.lease = { ballot: 0, untilTick: options.leaseTicks }
     if (!this.isVoter) this.role = 'learner'
   }
 
   /** Of this member, in the newest configuration that knows it. */
   get ordinal(): number | null {
-    return this.history.newest.configuration.member(this.id)?.ordinal ?? this.history.at(this.log.chosen + 1).member(this.id)?.ordinal ?? null
+    return (
+      this.history.newest.configuration.member(this.id)?.ordinal ??
+      this.history.at(this.log.chosen + 1).member(this.id)?.ordinal ??
+      null
+    )
   }
 
   /** In the configuration of the next slot. */
@@ -123,23 +146,36 @@ export class PaxosState {
   /** Asks a member that is known to have more chosen slots, the leader first. */
   askToLearn(): void {
     const { election, log, ticks } = this
-    const has = (id: string | null): id is string => id !== null && id !== this.id && election.hears(id, ticks) &&
+    const has = (id: string | null): id is string =>
+      id !== null &&
+      id !== this.id &&
+      election.hears(id, ticks) &&
       (election.heard.get(id)?.heartbeat?.chosen ?? 0) > log.chosen
     const reportedBy = this.reign?.reportedBy ?? null
-    const source = [election.leaderId, reportedBy, this.knownBy, ...this.peerIds].find(has) ?? reportedBy ?? this.knownBy
+    const source =
+      [election.leaderId, reportedBy, this.knownBy, ...this.peerIds].find(has) ?? reportedBy ?? this.knownBy
     if (source === null || source === this.id) return
     this.learnAskedTick = ticks
     this.send(source, { kind: 'learn', from: log.chosen + 1 })
   }
 
-  /** An acceptor that granted a lease promises nothing to others until the lease has run out, and does not campaign either. */
+  /**
+   * An acceptor that granted a lease promises nothing to others until the lease has run out, and does not campaign
+   * either.
+   */
   get isLeaseGranted(): boolean {
     return this.options.reads === 'lease' && this.ticks < this.lease.untilTick
   }
 
-  /** Until then only the holder of the lease may have a promise, and the member that the holder hands over to: `released` is the ballot it did so in. */
+  /**
+   * Until then only the holder of the lease may have a promise, and the member that the holder hands over to:
+   * `released` is the ballot it did so in.
+   */
   isLeaseInTheWay(ballot: Ballot, released: Ballot): boolean {
-    return this.isLeaseGranted && (this.lease.ballot === 0 || (this.lease.ballot !== ballot && this.lease.ballot !== released))
+    return (
+      this.isLeaseGranted &&
+      (this.lease.ballot === 0 || (this.lease.ballot !== ballot && this.lease.ballot !== released))
+    )
   }
 
   ownerOf(ballot: Ballot): string | null {
@@ -202,10 +238,14 @@ export class PaxosState {
     return this.promised !== this.#written.promised || this.#areMembersUnwritten
   }
 
-  /** Other members have come into force since the chosen index was written. Those before them, who may be gone by then, would be asked after a restart. */
+  /**
+   * Other members have come into force since the chosen index was written. Those before them, who may be gone by then,
+   * would be asked after a restart.
+   */
   get #areMembersUnwritten(): boolean {
     const { chosen } = this.hardState
-    // A node that joins may know members only of later slots: writing the same index again would change nothing, without end.
+    // A node that joins may know members only of later slots: writing the same index again would change nothing,
+    // without end.
     return chosen > this.#written.chosen && this.history.since(chosen + 1) > this.#written.chosen + 1
   }
 

@@ -1,6 +1,6 @@
 /**
- * The words of the Paxos machine. Slots are safe integers that start at 1; 0 is the place before the log. "Chosen up to i" always means
- * that every slot up to i is chosen and its value known.
+ * The words of the Paxos machine. Slots are safe integers that start at 1; 0 is the place before the log. "Chosen up to
+ * i" always means that every slot up to i is chosen and its value known.
  */
 import type { SnapshotHead } from '../machine'
 import type { MemberClaim } from '../observation'
@@ -182,8 +182,25 @@ export interface ReadIndex {
 }
 
 export type Message =
-  | Prepare | Promise | Accept | AcceptedAnswer | Refusal | Heartbeat | Chosen | Confirm | Confirmed | Learn | Decided
-  | SnapshotOffer | SnapshotRequest | SnapshotChunk | TakeOver | Forward | ForwardRefused | ReadRequest | ReadIndex
+  | Prepare
+  | Promise
+  | Accept
+  | AcceptedAnswer
+  | Refusal
+  | Heartbeat
+  | Chosen
+  | Confirm
+  | Confirmed
+  | Learn
+  | Decided
+  | SnapshotOffer
+  | SnapshotRequest
+  | SnapshotChunk
+  | TakeOver
+  | Forward
+  | ForwardRefused
+  | ReadRequest
+  | ReadIndex
 export type MessageKind = Message['kind']
 
 export interface HardState {
@@ -194,8 +211,9 @@ export interface HardState {
 
 export interface PaxosOptions {
   /**
-   * The window (Paxos Made Moderately Complex, section 4.1): a slot is proposed only when all slots that lie `alpha` or more before it are
-   * chosen, and a change of members chosen in slot i is in force from slot i + alpha on. In slots; equal on all members.
+   * The window (Paxos Made Moderately Complex, section 4.1): a slot is proposed only when all slots that lie `alpha` or
+   * more before it are chosen, and a change of members chosen in slot i is in force from slot i + alpha on. In slots;
+   * equal on all members.
    */
   readonly alpha: number
   /** `lease` answers reads without a round while clocks keep to the bound below; otherwise as `quorum`. */
@@ -203,8 +221,8 @@ export interface PaxosOptions {
   /** An acceptor that granted a lease refuses other ballots for so many of its ticks. */
   readonly leaseTicks: number
   /**
-   * The leader stops trusting a lease so many of its ticks earlier. Safe while (leaseTicks - leaseDriftTicks) ticks of any member last
-   * less than (leaseTicks - 1) ticks of any other, pauses included.
+   * The leader stops trusting a lease so many of its ticks earlier. Safe while (leaseTicks - leaseDriftTicks) ticks of
+   * any member last less than (leaseTicks - 1) ticks of any other, pauses included.
    */
   readonly leaseDriftTicks: number
   /** Proposals and reads at a member that does not lead go to the leader; otherwise they are refused with its name. */
@@ -218,11 +236,15 @@ export interface PaxosOptions {
 }
 
 /**
- * This member goes on with those that are left, on the operator's word that the others are lost. What none of them has accepted is lost, acknowledged or not.
- * Done on one member only, and the lost ones must never come back with their old disks.
+ * This member goes on with those that are left, on the operator's word that the others are lost. What none of them has
+ * accepted is lost, acknowledged or not. Done on one member only, and the lost ones must never come back with their old
+ * disks.
  */
 export interface ForcedStart {
-  /** Every node that is left, this one included. Those that are no members yet become learners, and are promoted by themselves. */
+  /**
+   * Every node that is left, this one included. Those that are no members yet become learners, and are promoted by
+   * themselves.
+   */
   readonly survivors: readonly Pick<MemberClaim, 'id' | 'address'>[]
   /** Where the log of this member ended when the operator looked. */
   readonly lastIndex: number

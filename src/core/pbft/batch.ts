@@ -1,4 +1,6 @@
-/** Binary form of a batch, which is a list of items; the empty one is the null request of the paper. Decoding is total. */
+/**
+ * Binary form of a batch, which is a list of items; the empty one is the null request of the paper. Decoding is total.
+ */
 import { ByteReader, ByteWriter, toHex } from '../base'
 import type { Group } from './group'
 import { BATCH_ITEMS_MAX } from './limits'

@@ -1,6 +1,6 @@
 /**
- * Statuses (TOCS 2002, section 5.2): every replica says at each heartbeat what it has; the others send again what it lacks of their own
- * words. What is committed is fetched, with certificates that need nobody's word.
+ * Statuses (TOCS 2002, section 5.2): every replica says at each heartbeat what it has; the others send again what it
+ * lacks of their own words. What is committed is fetched, with certificates that need nobody's word.
  */
 import { decodeBatch } from './batch'
 import { advanceStable, encodeCheckpoint, isStable, ownCheckpoint } from './checkpoints'
@@ -13,7 +13,15 @@ import { renewPin } from './pins'
 import type { Slot } from './slot'
 import type { PbftState, PeerState } from './state'
 import { offerSnapshot } from './transfer'
-import { SLOT_HAS, type Batch, type CommittedEntry, type Entries, type Fetch, type FetchBatch, type Status } from './types'
+import {
+  SLOT_HAS,
+  type Batch,
+  type CommittedEntry,
+  type Entries,
+  type Fetch,
+  type FetchBatch,
+  type Status,
+} from './types'
 
 /** Answers to one replica's fetches in one tick. */
 const ANSWERS_PER_TICK_MAX = 8
@@ -27,14 +35,27 @@ export function broadcastStatus(state: PbftState): void {
   for (let sequence = state.committed + 1; sequence <= end; sequence++) {
     const slot = state.slots.get(sequence)
     const { proposal } = slot ?? {}
-    const flags = (proposal ? SLOT_HAS.proposal : 0) | (slot?.isPrepared ? SLOT_HAS.prepared : 0) |
-      (slot?.committed ? SLOT_HAS.committed : 0) | (proposal && slot?.batch(proposal.digest) ? SLOT_HAS.batch : 0)
+    const flags =
+      (proposal ? SLOT_HAS.proposal : 0) |
+      (slot?.isPrepared ? SLOT_HAS.prepared : 0) |
+      (slot?.committed ? SLOT_HAS.committed : 0) |
+      (proposal && slot?.batch(proposal.digest) ? SLOT_HAS.batch : 0)
     slots.push(flags)
   }
   const isChanging = state.phase === 'changing'
-  const viewChanges = isChanging ? state.group.replicas.map((_, i) => state.viewChanges.get(i)?.message.view === state.view) : []
+  const viewChanges = isChanging
+    ? state.group.replicas.map((_, i) => state.viewChanges.get(i)?.message.view === state.view)
+    : []
   const stable = state.stable.sequence
-  state.broadcast({ kind: 'status', view: state.view, isChanging, stable, executed: state.committed, slots, viewChanges })
+  state.broadcast({
+    kind: 'status',
+    view: state.view,
+    isChanging,
+    stable,
+    executed: state.committed,
+    slots,
+    viewChanges,
+  })
 }
 
 export function receiveStatus(state: PbftState, sender: number, status: Status): void {
@@ -61,7 +82,8 @@ export function receiveStatus(state: PbftState, sender: number, status: Status):
 function helpIntoView(state: PbftState, sender: number, peer: PeerState, status: Status): void {
   const isBefore = status.view < state.view || (status.view === state.view && status.isChanging)
   // Proofs of views are long: not more than one a heartbeat, whatever a peer says.
-  if (!isBefore || (peer.helpedAtTick !== null && state.ticks - peer.helpedAtTick < state.config.timing.heartbeatTicks)) return
+  if (!isBefore || (peer.helpedAtTick !== null && state.ticks - peer.helpedAtTick < state.config.timing.heartbeatTicks))
+    return
   peer.helpedAtTick = state.ticks
   if (state.phase === 'active') {
     if (!state.newViewFrame) return
@@ -70,7 +92,8 @@ function helpIntoView(state: PbftState, sender: number, peer: PeerState, status:
     return
   }
   if (!state.ownViewChange || !state.viewChanges.has(state.me)) return
-  if (status.view < state.view || status.viewChanges[state.me] !== true) state.sendFrame(sender, 'view-change', state.ownViewChange)
+  if (status.view < state.view || status.viewChanges[state.me] !== true)
+    state.sendFrame(sender, 'view-change', state.ownViewChange)
 }
 
 /** The primary has had time to bring it: it may be a liar that leaves one out. */
@@ -78,11 +101,18 @@ function passOnView(state: PbftState, to: number, frame: Uint8Array): void {
   if (state.ticks - state.viewSinceTick >= state.timeoutTicks) state.sendTo(to, { kind: 'passed-on', frame })
 }
 
-/** This replica's own statements on `slot` that `to` lacks. A status may be older than what is under way: only after a while. */
+/**
+ * This replica's own statements on `slot` that `to` lacks. A status may be older than what is under way: only after a
+ * while.
+ */
 function resend(state: PbftState, to: number, slot: Slot, flags: number): void {
   const { proposal } = slot
   if (proposal === null || !slot.isAnswered || (flags & SLOT_HAS.committed) !== 0) return
-  if (state.ticks - (slot.sentAtTick.get(to) ?? slot.sinceTick) < RETRANSMIT_HEARTBEATS * state.config.timing.heartbeatTicks) return
+  if (
+    state.ticks - (slot.sentAtTick.get(to) ?? slot.sinceTick) <
+    RETRANSMIT_HEARTBEATS * state.config.timing.heartbeatTicks
+  )
+    return
   slot.sentAtTick.set(to, state.ticks)
   const batch = slot.batch(proposal.digest)
   if ((flags & SLOT_HAS.batch) === 0 && state.isPrimary && batch) {
@@ -102,7 +132,9 @@ export function receiveStable(state: PbftState, certificate: Parameters<typeof i
   if (certificate.sequence > state.stable.sequence && isStable(state, certificate)) advanceStable(state, certificate)
 }
 
-/** At every heartbeat: asks for what others have committed and this replica has not, when it does not come by itself. */
+/**
+ * At every heartbeat: asks for what others have committed and this replica has not, when it does not come by itself.
+ */
 export function fetchMissing(state: PbftState): void {
   const isStuck = state.committed === state.committedAtHeartbeat
   state.committedAtHeartbeat = state.committed
@@ -119,7 +151,9 @@ export function fetchMissing(state: PbftState): void {
 /** The next replica after the last one asked that `isFit`; any other where none is. */
 export function nextSource(state: PbftState, isFit: (replica: number) => boolean): number | null {
   const count = state.group.replicas.length
-  const order = Array.from({ length: count }, (_, i) => (state.fetchSource + 1 + i) % count).filter((replica) => replica !== state.me)
+  const order = Array.from({ length: count }, (_, i) => (state.fetchSource + 1 + i) % count).filter(
+    (replica) => replica !== state.me,
+  )
   const source = order.find(isFit) ?? order[0]
   if (source === undefined) return null
   state.fetchSource = source
@@ -137,13 +171,17 @@ function fetchBatches(state: PbftState): void {
 
 export function receiveFetchBatch(state: PbftState, sender: number, message: FetchBatch): void {
   const entry = state.log.get(message.sequence)
-  const batch = entry && isSame(entry.digest, message.digest) ? entry.batch : state.slots.get(message.sequence)?.batch(message.digest)
+  const batch =
+    entry && isSame(entry.digest, message.digest)
+      ? entry.batch
+      : state.slots.get(message.sequence)?.batch(message.digest)
   if (batch && mayAnswer(state, sender)) state.sendTo(sender, { kind: 'batch', sequence: message.sequence, batch })
 }
 
 export function receiveBatch(state: PbftState, message: Batch): void {
   const slot = state.slots.get(message.sequence)
-  if (state.phase === 'active' && slot && decodeBatch(state.group, message.batch) !== null) addBatch(state, slot, message.batch)
+  if (state.phase === 'active' && slot && decodeBatch(state.group, message.batch) !== null)
+    addBatch(state, slot, message.batch)
 }
 
 export function mayAnswer(state: PbftState, sender: number): boolean {

@@ -1,4 +1,6 @@
-/** Binary form of certificates, as they travel inside messages and lie in records. Reading is total: the reader fails. */
+/**
+ * Binary form of certificates, as they travel inside messages and lie in records. Reading is total: the reader fails.
+ */
 import type { ByteReader, ByteWriter } from '../base'
 import { DIGEST_BYTES, NUMBER_MAX, SIGNATURE_BYTES_MAX } from './limits'
 import type { CheckpointCertificate, CommittedEntry, PreparedCertificate, Proposal, SignatureOf } from './types'
@@ -38,8 +40,10 @@ export function readSignatures(reader: ByteReader): SignatureOf[] {
   return signatures
 }
 
-export const writeCheckpointCertificate = (writer: ByteWriter, { sequence, digest, signatures }: CheckpointCertificate): ByteWriter =>
-  writeSignatures(writer.varint(sequence).raw(digest), signatures)
+export const writeCheckpointCertificate = (
+  writer: ByteWriter,
+  { sequence, digest, signatures }: CheckpointCertificate,
+): ByteWriter => writeSignatures(writer.varint(sequence).raw(digest), signatures)
 
 export function readCheckpointCertificate(reader: ByteReader): CheckpointCertificate {
   return { sequence: readNumber(reader), digest: readDigest(reader), signatures: readSignatures(reader) }
@@ -49,24 +53,40 @@ export const writeProposal = (writer: ByteWriter, { view, sequence, digest, sign
   writer.varint(view).varint(sequence).raw(digest).sized(signature)
 
 export function readProposal(reader: ByteReader): Proposal {
-  return { view: readNumber(reader), sequence: readNumber(reader), digest: readDigest(reader), signature: readSignature(reader) }
+  return {
+    view: readNumber(reader),
+    sequence: readNumber(reader),
+    digest: readDigest(reader),
+    signature: readSignature(reader),
+  }
 }
 
-export const writePrepared = (writer: ByteWriter, { view, sequence, digest, proposal, prepares }: PreparedCertificate): ByteWriter =>
-  writeSignatures(writer.varint(view).varint(sequence).raw(digest).sized(proposal), prepares)
+export const writePrepared = (
+  writer: ByteWriter,
+  { view, sequence, digest, proposal, prepares }: PreparedCertificate,
+): ByteWriter => writeSignatures(writer.varint(view).varint(sequence).raw(digest).sized(proposal), prepares)
 
 export function readPrepared(reader: ByteReader): PreparedCertificate {
   return {
-    view: readNumber(reader), sequence: readNumber(reader), digest: readDigest(reader), proposal: readSignature(reader),
+    view: readNumber(reader),
+    sequence: readNumber(reader),
+    digest: readDigest(reader),
+    proposal: readSignature(reader),
     prepares: readSignatures(reader),
   }
 }
 
-export const writeEntry = (writer: ByteWriter, { view, sequence, digest, commits, batch }: CommittedEntry): ByteWriter =>
-  writeSignatures(writer.varint(view).varint(sequence).raw(digest), commits).sized(batch)
+export const writeEntry = (
+  writer: ByteWriter,
+  { view, sequence, digest, commits, batch }: CommittedEntry,
+): ByteWriter => writeSignatures(writer.varint(view).varint(sequence).raw(digest), commits).sized(batch)
 
 export function readEntry(reader: ByteReader): CommittedEntry {
   return {
-    view: readNumber(reader), sequence: readNumber(reader), digest: readDigest(reader), commits: readSignatures(reader), batch: reader.sized(),
+    view: readNumber(reader),
+    sequence: readNumber(reader),
+    digest: readDigest(reader),
+    commits: readSignatures(reader),
+    batch: reader.sized(),
   }
 }

@@ -39,7 +39,10 @@ export function announceCheckpoint(state: PbftState, index: number): void {
   count(state, state.me, checkpoint)
 }
 
-/** After a restart. Without its own word, a bare quorum would never make that checkpoint stable. The others ask for it with their statuses. */
+/**
+ * After a restart. Without its own word, a bare quorum would never make that checkpoint stable. The others ask for it
+ * with their statuses.
+ */
 export function countOwnCheckpoint(state: PbftState): void {
   const checkpoint = ownCheckpoint(state, state.durableSnapshot)
   if (checkpoint !== null) count(state, state.me, checkpoint)
@@ -68,7 +71,12 @@ export function receiveCheckpoint(state: PbftState, sender: number, message: Che
   if (!state.group.isStatement(sender, { kind: 'checkpoint', view: 0, sequence, digest }, signature)) return
   if (known) {
     const about = { kind: 'checkpoint', view: 0, sequence } as const
-    return state.contradiction(sender, `It signed two different states for sequence number ${sequence}.`, { ...about, digest: known.digest, signature: known.signature }, { ...about, digest, signature })
+    return state.contradiction(
+      sender,
+      `It signed two different states for sequence number ${sequence}.`,
+      { ...about, digest: known.digest, signature: known.signature },
+      { ...about, digest, signature },
+    )
   }
   count(state, sender, message)
 }
@@ -77,26 +85,39 @@ function count(state: PbftState, sender: number, checkpoint: Checkpoint): void {
   if (checkpoint.sequence <= state.stable.sequence) return
   const known = state.checkpoints.get(sender) ?? []
   if (!known.some(({ sequence }) => sequence === checkpoint.sequence)) {
-    state.checkpoints.set(sender, [...known, checkpoint].sort((one, other) => one.sequence - other.sequence).slice(-CHECKPOINTS_PER_SENDER_MAX))
+    state.checkpoints.set(
+      sender,
+      [...known, checkpoint].sort((one, other) => one.sequence - other.sequence).slice(-CHECKPOINTS_PER_SENDER_MAX),
+    )
   }
   const certificate = certificateOf(state, checkpoint.sequence, checkpoint.digest, state.group.quorum.size)
   if (certificate) advanceStable(state, certificate)
 }
 
 /** The checkpoints of at least `size` replicas for this state; null where there are fewer. */
-export function certificateOf(state: PbftState, sequence: number, digest: Uint8Array, size: number): CheckpointCertificate | null {
+export function certificateOf(
+  state: PbftState,
+  sequence: number,
+  digest: Uint8Array,
+  size: number,
+): CheckpointCertificate | null {
   if (state.stable.sequence === sequence) return isSame(state.stable.digest, digest) ? state.stable : null
   const signatures: SignatureOf[] = []
   for (const [replica, all] of state.checkpoints) {
     const found = all.find((each) => each.sequence === sequence && isSame(each.digest, digest))
     if (found) signatures.push({ replica, signature: found.signature })
   }
-  return signatures.length >= size ? { sequence, digest, signatures: signatures.sort((one, other) => one.replica - other.replica) } : null
+  return signatures.length >= size
+    ? { sequence, digest, signatures: signatures.sort((one, other) => one.replica - other.replica) }
+    : null
 }
 
 export function isStable(state: PbftState, certificate: CheckpointCertificate): boolean {
-  return certificate.sequence % state.checkpointInterval === 0 && certificate.sequence > 0 &&
+  return (
+    certificate.sequence % state.checkpointInterval === 0 &&
+    certificate.sequence > 0 &&
     state.group.isCheckpoint(certificate, state.group.quorum.size)
+  )
 }
 
 /** Moves the low watermark. `certificate` is valid. */
@@ -104,18 +125,28 @@ export function advanceStable(state: PbftState, certificate: CheckpointCertifica
   const { sequence, digest } = certificate
   if (sequence <= state.stable.sequence) return
   const own = state.ownCheckpoints.get(sequence)
-  assert(own === undefined || isSame(own, digest), 'the state of a correct replica is the one that a quorum vouches for')
+  assert(
+    own === undefined || isSame(own, digest),
+    'the state of a correct replica is the one that a quorum vouches for',
+  )
   state.stable = certificate
   state.out.record(stableRecord(certificate), 'stable')
   state.note({ kind: 'stable', sequence, digest: toHex(digest) })
   for (const each of state.slots.keys()) if (each <= sequence) state.slots.delete(each)
   for (const each of state.ownCheckpoints.keys()) if (each < sequence) state.ownCheckpoints.delete(each)
-  for (const [sender, all] of state.checkpoints) state.checkpoints.set(sender, all.filter((each) => each.sequence > sequence))
+  for (const [sender, all] of state.checkpoints)
+    state.checkpoints.set(
+      sender,
+      all.filter((each) => each.sequence > sequence),
+    )
   state.lastProposed = Math.max(state.lastProposed, sequence)
   trimLog(state)
 }
 
-/** Entries behind both the stable checkpoint and execution stay for replicas that are a little behind, within the limits. */
+/**
+ * Entries behind both the stable checkpoint and execution stay for replicas that are a little behind, within the
+ * limits.
+ */
 export function trimLog(state: PbftState): void {
   const { trailingEntriesMax, logWindowBytesMax } = state.config.limits
   const end = Math.min(state.stable.sequence, state.applied)
@@ -135,9 +166,9 @@ export function adoptMeta(state: PbftState, head: SnapshotHead): boolean {
   state.ownCheckpoints.set(meta.sequence, digest)
   state.durableSnapshot = head.index
   for (const certificate of [meta.stable, meta.certificate]) {
-    if (certificate && certificate.sequence > state.stable.sequence && isStable(state, certificate)) advanceStable(state, certificate)
+    if (certificate && certificate.sequence > state.stable.sequence && isStable(state, certificate))
+      advanceStable(state, certificate)
   }
   advanceCommitted(state)
   return true
 }
-

@@ -20,11 +20,15 @@ export function describe(state: PbftState): GroupObservation {
     members: config.members,
     log: {
       firstAvailable: position(state, firstIndex(state)),
-      last: position(state, lastIndex(state)), persisted: position(state, persistedIndex(state)),
-      committed: position(state, state.committed), applied: position(state, state.applied),
+      last: position(state, lastIndex(state)),
+      persisted: position(state, persistedIndex(state)),
+      committed: position(state, state.committed),
+      applied: position(state, state.applied),
     },
     peers: state.group.replicas.flatMap((_, i) => (i === state.me ? [] : [describePeer(state, i)])),
-    ...(state.isRefilling ? { refill: state.speaksFrom === VIEW_NEVER ? 'others' : state.isSilent ? 'view' : 'checkpoint' } : {}),
+    ...(state.isRefilling
+      ? { refill: state.speaksFrom === VIEW_NEVER ? 'others' : state.isSilent ? 'view' : 'checkpoint' }
+      : {}),
   }
 }
 
@@ -58,7 +62,8 @@ function describePeer(state: PbftState, replica: number): PeerObservation {
     position: isHeard ? position(state, peer.executed) : none,
     lag: {
       entries: isHeard ? BigInt(Math.max(0, state.committed - peer.executed)) : none,
-      bytes: none, seconds: none,
+      bytes: none,
+      seconds: none,
       silentForMs: isHeard ? (state.ticks - heardAtTick) * state.config.timing.tickMs : none,
       basis: 'self-report-difference',
     },

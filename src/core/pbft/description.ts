@@ -1,15 +1,39 @@
 import type { ProtocolDescription } from '../machine'
 
 export const PBFT = {
-  title: 'PBFT', sizes: [1, 4, 7], mayLie: true, easyRatePerSecond: 10, members: ['voter'], epoch: 'view', roles: { leader: 'primary', follower: 'replica' },
+  title: 'PBFT',
+  sizes: [1, 4, 7],
+  mayLie: true,
+  easyRatePerSecond: 10,
+  members: ['voter'],
+  epoch: 'view',
+  roles: { leader: 'primary', follower: 'replica' },
   unsupported: {
-    'change-members': { message: 'The members of a PBFT cluster are fixed when it is created.', hint: 'Create another cluster with the number of nodes you want.' },
-    'transfer-leadership': { message: 'The primary of a PBFT cluster follows from its view; nobody chooses it.', hint: 'Stop the primary: the others change the view.' },
-    'recover': { message: 'A PBFT cluster cannot go on without its quorum.', hint: 'Bring members back until enough answer.' },
-    'restart-terms': { message: 'No single member can use up the views of a PBFT cluster.', hint: 'Look at what its members say.' },
+    'change-members': {
+      message: 'The members of a PBFT cluster are fixed when it is created.',
+      hint: 'Create another cluster with the number of nodes you want.',
+    },
+    'transfer-leadership': {
+      message: 'The primary of a PBFT cluster follows from its view; nobody chooses it.',
+      hint: 'Stop the primary: the others change the view.',
+    },
+    recover: {
+      message: 'A PBFT cluster cannot go on without its quorum.',
+      hint: 'Bring members back until enough answer.',
+    },
+    'restart-terms': {
+      message: 'No single member can use up the views of a PBFT cluster.',
+      hint: 'Look at what its members say.',
+    },
   },
   // Its reads ask a quorum of replicas that may lie, and its checkpoints are its own.
   options: {
-    tentative: { kind: 'switch', default: false, notation: 'tentative', changes: 'rolling', help: 'PBFT: execute what is prepared before it is committed, and tell clients so' },
+    tentative: {
+      kind: 'switch',
+      default: false,
+      notation: 'tentative',
+      changes: 'rolling',
+      help: 'PBFT: execute what is prepared before it is committed, and tell clients so',
+    },
   },
 } as const satisfies ProtocolDescription

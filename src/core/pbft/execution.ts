@@ -29,9 +29,11 @@ export function advanceCommitted(state: PbftState): void {
   }
 }
 
-const nextCommitted = (state: PbftState): CommittedEntry | null => state.slots.get(state.committed + 1)?.committed ?? null
+const nextCommitted = (state: PbftState): CommittedEntry | null =>
+  state.slots.get(state.committed + 1)?.committed ?? null
 
-export const canExecute = (state: PbftState): boolean => state.installing === null && !state.isDiskBehind && state.executed < state.committed
+export const canExecute = (state: PbftState): boolean =>
+  state.installing === null && !state.isDiskBehind && state.executed < state.committed
 
 /** Hands out entries up to the next checkpoint, whose state must be kept before anything follows. */
 export function executeCommitted(state: PbftState): void {
@@ -57,7 +59,8 @@ function execute(state: PbftState, entry: CommittedEntry): void {
   for (const item of decodeBatch(state.group, entry.batch) ?? []) {
     if (!executeItem(state, item)) continue
     isProgress = true
-    if (state.isWatched && item.kind !== 'marker') requests.push({ id: item.id, command: item.data, isRepeat: item.kind === 'repeat' })
+    if (state.isWatched && item.kind !== 'marker')
+      requests.push({ id: item.id, command: item.data, isRepeat: item.kind === 'repeat' })
   }
   if (state.out.apply.length === before) state.out.apply.push({ index: entry.sequence, command: null, token: 0 })
   state.note({ kind: 'executed', sequence: entry.sequence, digest: toHex(entry.digest), requests })
@@ -67,7 +70,10 @@ function execute(state: PbftState, entry: CommittedEntry): void {
   if (state.phase === 'active') shortenTimeout(state, entry.sequence)
 }
 
-/** Takes back the doublings that the network does not need. A full reset on a slow network would end every view after its first batches. */
+/**
+ * Takes back the doublings that the network does not need. A full reset on a slow network would end every view after
+ * its first batches.
+ */
 function shortenTimeout(state: PbftState, sequence: number): void {
   const slot = state.slots.get(sequence)
   if (slot?.proposal) state.commitTicks = state.ticks - slot.sinceTick
@@ -98,7 +104,10 @@ function releaseReads(state: PbftState, tokens: readonly number[], index: number
   state.out.safeReads.push({ index, tokens })
 }
 
-/** Has a command that was executed before ordered again, so that the state machine's sessions answer at one place for all. */
+/**
+ * Has a command that was executed before ordered again, so that the state machine's sessions answer at one place for
+ * all.
+ */
 export function askAgain(state: PbftState, item: Item, tokens: readonly number[]): void {
   const again = state.pool.add(makeItem(state.group, 'repeat', item.data), state.me, state.ticks)
   if (again) again.tokens.push(...tokens)
@@ -106,8 +115,9 @@ export function askAgain(state: PbftState, item: Item, tokens: readonly number[]
 }
 
 /**
- * A snapshot took the place of execution: requests that it covers have no answer here yet. Markers are simply ordered again. No snapshot lists what was
- * asked again, so repeated requests that were sent already are given up: sent again and again, they would change the state that this replica fetches.
+ * A snapshot took the place of execution: requests that it covers have no answer here yet. Markers are simply ordered
+ * again. No snapshot lists what was asked again, so repeated requests that were sent already are given up: sent again
+ * and again, they would change the state that this replica fetches.
  */
 export function settleCovered(state: PbftState): void {
   for (const request of [...state.pool.values()]) {
@@ -115,7 +125,8 @@ export function settleCovered(state: PbftState): void {
     const isOnItsWay = item.kind === 'repeat' && sentAtTick !== null
     if (!isOnItsWay && !state.window.has(request.item.id)) continue
     state.pool.take(item.id)
-    if (isOnItsWay) for (const token of tokens) state.out.refused.push({ token, refusal: { kind: 'unknown', why: 'timed-out' } })
+    if (isOnItsWay)
+      for (const token of tokens) state.out.refused.push({ token, refusal: { kind: 'unknown', why: 'timed-out' } })
     else if (tokens.length > 0) askAgain(state, item, tokens)
   }
 }

@@ -1,10 +1,20 @@
-/** Who takes part, and what they sign: the replicas in the order of their ids, their quorums, and signatures bound to this group. */
+/**
+ * Who takes part, and what they sign: the replicas in the order of their ids, their quorums, and signatures bound to
+ * this group.
+ */
 import { assert, ByteWriter, utf8Encode } from '../base'
 import type { Signer } from '../machine'
 import { ByzantineQuorum } from '../quorum'
 import { encodeBody, encodeStatement, REPLICAS_MAX } from './codec'
 import type {
-  CheckpointCertificate, CommitCertificate, PreparedCertificate, Proposal, SignatureOf, SignedMessage, Statement, StatementKind,
+  CheckpointCertificate,
+  CommitCertificate,
+  PreparedCertificate,
+  Proposal,
+  SignatureOf,
+  SignedMessage,
+  Statement,
+  StatementKind,
 } from './types'
 
 const DOMAIN = utf8Encode('quorate pbft 1')
@@ -74,8 +84,10 @@ export class Group {
     const { view, sequence, digest, prepares } = certificate
     const primary = this.primaryOf(view)
     if (prepares.some(({ replica }) => replica === primary)) return false
-    return this.isProposal({ view, sequence, digest, signature: certificate.proposal }) &&
+    return (
+      this.isProposal({ view, sequence, digest, signature: certificate.proposal }) &&
       this.#areSigned('prepare', certificate, prepares, this.quorum.size - 1)
+    )
   }
 
   isCommitted(certificate: CommitCertificate): boolean {
@@ -89,14 +101,24 @@ export class Group {
 
   /** Each of a different replica that gives up on `view`. */
   areSuspicions(view: number, suspicions: readonly SignatureOf[]): boolean {
-    return suspicions.every(({ replica, signature }, i) => suspicions.findIndex((each) => each.replica === replica) === i &&
-      this.verify(replica, encodeBody(replica, { kind: 'suspicion', view }), signature))
+    return suspicions.every(
+      ({ replica, signature }, i) =>
+        suspicions.findIndex((each) => each.replica === replica) === i &&
+        this.verify(replica, encodeBody(replica, { kind: 'suspicion', view }), signature),
+    )
   }
 
-  #areSigned(kind: StatementKind, about: Omit<Statement, 'kind'>, signatures: readonly SignatureOf[], size: number): boolean {
+  #areSigned(
+    kind: StatementKind,
+    about: Omit<Statement, 'kind'>,
+    signatures: readonly SignatureOf[],
+    size: number,
+  ): boolean {
     if (new Set(signatures.map(({ replica }) => replica)).size < size) return false
     const { view, sequence, digest } = about
-    return signatures.every(({ replica, signature }) => this.isStatement(replica, { kind, view, sequence, digest }, signature))
+    return signatures.every(({ replica, signature }) =>
+      this.isStatement(replica, { kind, view, sequence, digest }, signature),
+    )
   }
 
   /** Binds a batch to its sequence number; the view is bound by every signature over the digest. */

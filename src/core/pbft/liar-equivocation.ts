@@ -12,32 +12,47 @@ const TOLD_MAX = 1024
 const LIE_SEQUENCE_MAX = 1000
 
 /** The two camps of a sequence number: the same replicas hear the same, however often it is said. */
-const isOtherCamp = (group: LiarTools['group'], to: string, about: number): boolean => ((group.positionOf(to) ?? 0) + about) % 2 === 1
+const isOtherCamp = (group: LiarTools['group'], to: string, about: number): boolean =>
+  ((group.positionOf(to) ?? 0) + about) % 2 === 1
 
 export function equivocate(tools: LiarTools, frame: Frame): Frame[] {
   const found = decodeFrame(frame.bytes)
   if (!found) return [frame]
   const { message } = found
   switch (message.kind) {
-    case 'pre-prepare': return twoBatches(tools, frame, message)
+    case 'pre-prepare':
+      return twoBatches(tools, frame, message)
     case 'checkpoint': {
       if (!isOtherCamp(tools.group, frame.to, message.sequence)) return [frame]
       const digest = tools.group.stateDigest(message.digest)
-      return [{ ...frame, bytes: signStatement(tools, 'checkpoint', { view: 0, sequence: message.sequence, digest }, null) }]
+      return [
+        { ...frame, bytes: signStatement(tools, 'checkpoint', { view: 0, sequence: message.sequence, digest }, null) },
+      ]
     }
-    case 'view-change': return [{ ...frame, bytes: signBody(tools, forgetful(tools, message)) }]
+    case 'view-change':
+      return [{ ...frame, bytes: signBody(tools, forgetful(tools, message)) }]
     case 'offer':
-    case 'entries': return isOtherCamp(tools.group, frame.to, tools.random.integer(0, 2)) ? altered(tools, frame, message) : [frame]
-    case 'status': return [{ ...frame, bytes: signBody(tools, boastful(tools, message)) }, ...suspicion(tools, frame, message)]
-    default: return [frame]
+    case 'entries':
+      return isOtherCamp(tools.group, frame.to, tools.random.integer(0, 2)) ? altered(tools, frame, message) : [frame]
+    case 'status':
+      return [{ ...frame, bytes: signBody(tools, boastful(tools, message)) }, ...suspicion(tools, frame, message)]
+    default:
+      return [frame]
   }
 }
 
-/** It gives up on every view at once, so that whoever has a doubt of its own is not alone. Its own reign it does not give up: that would end its lies. */
+/**
+ * It gives up on every view at once, so that whoever has a doubt of its own is not alone. Its own reign it does not
+ * give up: that would end its lies.
+ */
 const suspicion = (tools: LiarTools, frame: Frame, { view }: Status): Frame[] =>
-  (tools.group.primaryOf(view) === tools.group.me ? [] : [{ ...frame, kind: 'suspicion', bytes: signBody(tools, { kind: 'suspicion', view }) }])
+  tools.group.primaryOf(view) === tools.group.me
+    ? []
+    : [{ ...frame, kind: 'suspicion', bytes: signBody(tools, { kind: 'suspicion', view }) }]
 
-/** One batch to some, another to the others; and to each the commit that it hopes for, without waiting for any prepare. */
+/**
+ * One batch to some, another to the others; and to each the commit that it hopes for, without waiting for any prepare.
+ */
 function twoBatches(tools: LiarTools, frame: Frame, message: PrePrepare): Frame[] {
   const { group } = tools
   const { view, sequence } = message
@@ -70,9 +85,15 @@ export function doubleVotes(tools: LiarTools, from: string, { message }: SignedM
   const { group } = tools
   const { view, sequence, digest } = message
   const proposal = message.kind === 'prepare' ? message.proposal : message.signature
-  const votes: Frame[] = [{ to: from, kind: 'commit', bytes: signStatement(tools, 'commit', { view, sequence, digest }, null) }]
+  const votes: Frame[] = [
+    { to: from, kind: 'commit', bytes: signStatement(tools, 'commit', { view, sequence, digest }, null) },
+  ]
   if (group.primaryOf(view) !== group.me) {
-    votes.push({ to: from, kind: 'prepare', bytes: signStatement(tools, 'prepare', { view, sequence, digest }, proposal) })
+    votes.push({
+      to: from,
+      kind: 'prepare',
+      bytes: signStatement(tools, 'prepare', { view, sequence, digest }, proposal),
+    })
   }
   return votes
 }

@@ -1,7 +1,7 @@
 /**
- * A liar that works out which mark a replica will put into the order for its next read, and has it ordered at once. A replica that is behind then meets
- * its own mark before it has executed what was written since, and answers the read from the past. Possible only where marks come from a generator
- * whose state one of them gives away.
+ * A liar that works out which mark a replica will put into the order for its next read, and has it ordered at once. A
+ * replica that is behind then meets its own mark before it has executed what was written since, and answers the read
+ * from the past. Possible only where marks come from a generator whose state one of them gives away.
  */
 import { ByteReader, continuedRandom } from '../base'
 import type { Frame } from '../machine'
@@ -33,7 +33,10 @@ export class Foresight {
       if (kind !== 'marker' || !reader.finished || replica === tools.group.me || isGuess) continue
       const random = continuedRandom(stateBehind(words))
       markerOf(replica, random)
-      this.#next.set(replica, Array.from({ length: FORESEEN }, () => markerOf(replica, random)))
+      this.#next.set(
+        replica,
+        Array.from({ length: FORESEEN }, () => markerOf(replica, random)),
+      )
     }
   }
 
@@ -56,9 +59,14 @@ const rotated = (word: number, by: number): number => ((word << by) | (word >>> 
 /** Of 5 and 9, modulo 2^32. */
 const [INVERSE_5, INVERSE_9] = [0xcccccccd, 0x38e38e39]
 
-/** The state of xoshiro128** that gives these four words: each shows the second word of the state as it was then, and the steps between are linear. */
+/**
+ * The state of xoshiro128** that gives these four words: each shows the second word of the state as it was then, and
+ * the steps between are linear.
+ */
 function stateBehind(words: Words): [number, number, number, number] {
-  const [b0, b1, b2, b3] = words.map((word) => Math.imul(rotated(Math.imul(word, INVERSE_9) >>> 0, 25), INVERSE_5) >>> 0) as [number, number, number, number]
+  const [b0, b1, b2, b3] = words.map(
+    (word) => Math.imul(rotated(Math.imul(word, INVERSE_9) >>> 0, 25), INVERSE_5) >>> 0,
+  ) as [number, number, number, number]
   const first = b0 ^ b1
   const d = rotated((b3 ^ b2 ^ first ^ (b0 << 9) ^ (b1 << 9) ^ b1) >>> 0, 21) ^ b0
   const c = b2 ^ b1 ^ (b0 << 9) ^ b0 ^ d

@@ -12,8 +12,18 @@ export interface LiarTools {
   readonly told: Map<string, number>
 }
 
-export function signStatement(tools: LiarTools, kind: StatementKind, about: Omit<Statement, 'kind'>, tail: Uint8Array | null): Uint8Array {
-  const signed = encodeStatement(tools.group.me, { kind, view: about.view, sequence: about.sequence, digest: about.digest })
+export function signStatement(
+  tools: LiarTools,
+  kind: StatementKind,
+  about: Omit<Statement, 'kind'>,
+  tail: Uint8Array | null,
+): Uint8Array {
+  const signed = encodeStatement(tools.group.me, {
+    kind,
+    view: about.view,
+    sequence: about.sequence,
+    digest: about.digest,
+  })
   return encodeStatementFrame(signed, tools.group.sign(signed), tail)
 }
 

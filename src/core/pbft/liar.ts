@@ -1,10 +1,21 @@
 /**
- * A Byzantine replica: a correct machine whose words are twisted on their way out. It signs with its own key only, so that what it cannot
- * do in theory it cannot do here. The simulator and a sandbox node use the same one; `behave` changes it while it runs.
+ * A Byzantine replica: a correct machine whose words are twisted on their way out. It signs with its own key only, so
+ * that what it cannot do in theory it cannot do here. The simulator and a sandbox node use the same one; `behave`
+ * changes it while it runs.
  */
 import { toHex, type Random } from '../base'
 import type {
-  Control, Effects, Frame, LogEntryView, LogRecord, MachineStatus, ProtocolMachine, ReadAnswer, RecordLocation, Signer, SnapshotHead,
+  Control,
+  Effects,
+  Frame,
+  LogEntryView,
+  LogRecord,
+  MachineStatus,
+  ProtocolMachine,
+  ReadAnswer,
+  RecordLocation,
+  Signer,
+  SnapshotHead,
 } from '../machine'
 import type { GroupObservation, MemberClaim } from '../observation'
 import { decodeBatch } from './batch'
@@ -19,12 +30,23 @@ import { flipped, type LiarTools } from './liar-tools'
 import type { SignedMessage } from './types'
 
 /**
- * equivocate: different batches, digests and votes to different replicas, all properly signed. forge: other replicas' names, altered
- * certificates, states and batches. silent: says nothing. withhold: drops some kinds to some replicas. replay: old frames and commands again.
- * garbage: bytes that mean nothing, or nearly something. reuse: what others really signed, in another view or place. starve: one client's
- * commands are not there for it, and all else is as it should be. foresee: has the marks of others' reads ordered before they are made.
+ * equivocate: different batches, digests and votes to different replicas, all properly signed. forge: other replicas'
+ * names, altered certificates, states and batches. silent: says nothing. withhold: drops some kinds to some replicas.
+ * replay: old frames and commands again. garbage: bytes that mean nothing, or nearly something. reuse: what others
+ * really signed, in another view or place. starve: one client's commands are not there for it, and all else is as it
+ * should be. foresee: has the marks of others' reads ordered before they are made.
  */
-export type Behaviour = 'honest' | 'equivocate' | 'forge' | 'silent' | 'withhold' | 'replay' | 'garbage' | 'reuse' | 'starve' | 'foresee'
+export type Behaviour =
+  | 'honest'
+  | 'equivocate'
+  | 'forge'
+  | 'silent'
+  | 'withhold'
+  | 'replay'
+  | 'garbage'
+  | 'reuse'
+  | 'starve'
+  | 'foresee'
 
 export interface LiarOptions {
   readonly groupId: string
@@ -63,7 +85,12 @@ export class LiarMachine implements ProtocolMachine {
     const voters = options.members.filter((member) => member.voter).map((member) => member.id)
     const { inventsCommands = false, isStarved = () => false } = options
     this.#isStarved = isStarved
-    this.#tools = { group: new Group(options.groupId, options.nodeId, voters, options.signer), random: options.random, inventsCommands, told: new Map() }
+    this.#tools = {
+      group: new Group(options.groupId, options.nodeId, voters, options.signer),
+      random: options.random,
+      inventsCommands,
+      told: new Map(),
+    }
   }
 
   get behaviour(): Behaviour {
@@ -76,7 +103,16 @@ export class LiarMachine implements ProtocolMachine {
     const { group, random } = this.#tools
     const others = group.replicas.filter((_, i) => i !== group.me)
     this.#withheld = new Set(others.filter(() => random.next() < OFTEN))
-    for (const kind of ['pre-prepare', 'prepare', 'commit', 'view-change', 'new-view', 'checkpoint', 'batch', 'entries']) {
+    for (const kind of [
+      'pre-prepare',
+      'prepare',
+      'commit',
+      'view-change',
+      'new-view',
+      'checkpoint',
+      'batch',
+      'entries',
+    ]) {
       if (random.next() < OFTEN) this.#withheld.add(kind)
     }
   }
@@ -88,12 +124,18 @@ export class LiarMachine implements ProtocolMachine {
       case 'reuse':
       case 'starve':
       case 'foresee':
-      case 'replay': return reply
-      case 'silent': return null
-      case 'withhold': return this.#tools.random.next() < OFTEN ? null : reply
+      case 'replay':
+        return reply
+      case 'silent':
+        return null
+      case 'withhold':
+        return this.#tools.random.next() < OFTEN ? null : reply
       case 'equivocate':
       case 'forge':
-      case 'garbage': return reply.length === 0 ? Uint8Array.of(this.#tools.random.integer(0, 256)) : flipped(reply, this.#tools.random)
+      case 'garbage':
+        return reply.length === 0
+          ? Uint8Array.of(this.#tools.random.integer(0, 256))
+          : flipped(reply, this.#tools.random)
     }
   }
 
@@ -102,7 +144,10 @@ export class LiarMachine implements ProtocolMachine {
     const send = effects.send.flatMap((frame) => this.#twist(frame))
     send.push(...this.#extra)
     this.#extra = []
-    const persist = effects.persist && { ...effects.persist, thenSend: effects.persist.thenSend.flatMap((frame) => this.#twist(frame)) }
+    const persist = effects.persist && {
+      ...effects.persist,
+      thenSend: effects.persist.thenSend.flatMap((frame) => this.#twist(frame)),
+    }
     return { ...effects, send, persist }
   }
 
@@ -112,9 +157,12 @@ export class LiarMachine implements ProtocolMachine {
     if (this.#remembered.length > REMEMBERED_FRAMES) this.#remembered.shift()
     switch (this.#behaviour) {
       case 'honest':
-      case 'starve': return [frame]
-      case 'silent': return []
-      case 'withhold': return this.#withheld.has(frame.kind) && this.#withheld.has(frame.to) ? [] : [frame]
+      case 'starve':
+        return [frame]
+      case 'silent':
+        return []
+      case 'withhold':
+        return this.#withheld.has(frame.kind) && this.#withheld.has(frame.to) ? [] : [frame]
       case 'replay': {
         const old = this.#remembered[random.integer(0, this.#remembered.length)]
         const again = this.#commands.again(this.#tools, frame)
@@ -124,13 +172,16 @@ export class LiarMachine implements ProtocolMachine {
       case 'garbage':
         if (random.next() < SELDOM) return [frame]
         return [{ ...frame, bytes: random.next() < OFTEN ? noise(random) : flipped(frame.bytes, random) }]
-      case 'forge': return forge(this.#tools, frame)
-      case 'equivocate': return equivocate(this.#tools, frame)
+      case 'forge':
+        return forge(this.#tools, frame)
+      case 'equivocate':
+        return equivocate(this.#tools, frame)
       case 'reuse': {
         const found = this.#heard(frame.bytes)
         return found ? reuse(this.#tools, this.#genuine, frame, found.message) : [frame]
       }
-      case 'foresee': return [frame, ...this.#foresight.ordered(this.#tools, frame)]
+      case 'foresee':
+        return [frame, ...this.#foresight.ordered(this.#tools, frame)]
     }
   }
 
@@ -157,7 +208,11 @@ export class LiarMachine implements ProtocolMachine {
     if (this.#behaviour === 'replay') this.#commands.hear(this.#tools, bytes)
     if (this.#behaviour === 'foresee') this.#foresight.hear(this.#tools, bytes)
     if (this.#behaviour === 'replay' && this.#tools.random.next() < SELDOM) {
-      this.#remembered.push({ to: this.#tools.group.idOf(this.#tools.random.integer(0, this.#tools.group.replicas.length)), kind: 'replayed', bytes })
+      this.#remembered.push({
+        to: this.#tools.group.idOf(this.#tools.random.integer(0, this.#tools.group.replicas.length)),
+        kind: 'replayed',
+        bytes,
+      })
     }
     if (this.#behaviour === 'reuse') this.#heard(bytes)
     if (this.#behaviour === 'starve') {
@@ -177,7 +232,8 @@ export class LiarMachine implements ProtocolMachine {
   }
 
   propose(commands: readonly Uint8Array[], tokens: readonly number[]): void {
-    const isTaken = (_: unknown, i: number): boolean => this.#behaviour !== 'starve' || !this.#isStarved(commands[i] as Uint8Array)
+    const isTaken = (_: unknown, i: number): boolean =>
+      this.#behaviour !== 'starve' || !this.#isStarved(commands[i] as Uint8Array)
     this.#inner.propose(commands.filter(isTaken), tokens.filter(isTaken))
   }
 

@@ -14,7 +14,10 @@ export const FUTURE_FRAMES_MAX = 64
 export const FUTURE_BYTES_MAX = 1024 * 1024
 /** Checkpoints of one sender that are kept: the latest ones. */
 export const CHECKPOINTS_PER_SENDER_MAX = 3
-/** Checkpoints whose snapshots wait for the disk, each with a whole state: with so many a replica takes no more part until one is written. */
+/**
+ * Checkpoints whose snapshots wait for the disk, each with a whole state: with so many a replica takes no more part
+ * until one is written.
+ */
 export const CHECKPOINTS_UNWRITTEN_MAX = 4
 /** Sequence numbers after the last executed one that a status tells of. */
 export const STATUS_SLOTS_MAX = 64
@@ -30,19 +33,30 @@ export const PIPELINE_MAX = 16
 export const DOUBLINGS_MAX = 6
 /** The base of the view-change timeout, in election timeouts. */
 export const TIMEOUT_ELECTIONS = 2
-/** A doubled timeout shrinks to no less than this many commit times. A commit time is two message delays and a request needs four: the rest is margin. */
+/**
+ * A doubled timeout shrinks to no less than this many commit times. A commit time is two message delays and a request
+ * needs four: the rest is margin.
+ */
 export const TIMEOUT_COMMITS_MIN = 4
-/** A request that is the oldest of its source for this many timeouts while others are executed starves: the primary is replaced. */
+/**
+ * A request that is the oldest of its source for this many timeouts while others are executed starves: the primary is
+ * replaced.
+ */
 export const STARVATION_TIMEOUTS = 4
 /** A request is given up, its fate unknown, after this many election timeouts. */
 export const REQUEST_ELECTIONS_MAX = 200
 /** A statement is sent again when a status shows it missing after this many heartbeats. */
 export const RETRANSMIT_HEARTBEATS = 2
-/** A state transfer that has not moved for this many heartbeats goes on from another source; doubled like the next one. */
+/**
+ * A state transfer that has not moved for this many heartbeats goes on from another source; doubled like the next one.
+ */
 export const TRANSFER_STALL_HEARTBEATS = 6
 /** The same is doubled so many times at most: a source may have crashed. */
 export const TRANSFER_STALL_DOUBLINGS_MAX = 4
-/** The whole of one takes so many heartbeats at most, doubled with every one that was given up: a liar may be just not silent. */
+/**
+ * The whole of one takes so many heartbeats at most, doubled with every one that was given up: a liar may be just not
+ * silent.
+ */
 export const TRANSFER_HEARTBEATS_MAX = 128
 /** The same is doubled so many times at most. */
 export const TRANSFER_DOUBLINGS_MAX = 16
@@ -52,7 +66,10 @@ export const PIN_HEARTBEATS = TRANSFER_STALL_HEARTBEATS * 2 ** TRANSFER_STALL_DO
 export const PINNED_ENTRIES_MAX = 16_384
 /** Bytes of the batches of those entries. */
 export const PINNED_BYTES_MAX = 64 * 1024 * 1024
-/** Bytes that an answer to a fetch may hold however small batches are: with one batch for each round trip, a replica never catches up with a busy group. */
+/**
+ * Bytes that an answer to a fetch may hold however small batches are: with one batch for each round trip, a replica
+ * never catches up with a busy group.
+ */
 export const FETCH_BYTES_MIN = 64 * 1024
 /** Chunks of a snapshot asked for at once. */
 export const CHUNKS_OUTSTANDING_MAX = 4

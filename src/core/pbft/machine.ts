@@ -1,14 +1,23 @@
 /**
- * The PBFT machine (Castro and Liskov): pure and synchronous. Inputs of one turn are stepped in, then `drain` gives what must be done.
+ * The PBFT machine (Castro and Liskov): pure and synchronous. Inputs of one turn are stepped in, then `drain` gives
+ * what must be done.
  *
- * Safety rests on five rules. Nothing counts but what its sender signed, and a replica counts once. A replica speaks only of what is
- * durable: its prepare of a pre-prepare with its batch, its commit of the prepared certificate, its view change of its leaving. In one view
- * it accepts one pre-prepare for a sequence number. It enters a view only where it can compute the new-view's content itself. It
- * forgets only what a quorum's checkpoints cover.
+ * Safety rests on five rules. Nothing counts but what its sender signed, and a replica counts once. A replica speaks
+ * only of what is durable: its prepare of a pre-prepare with its batch, its commit of the prepared certificate, its
+ * view change of its leaving. In one view it accepts one pre-prepare for a sequence number. It enters a view only where
+ * it can compute the new-view's content itself. It forgets only what a quorum's checkpoints cover.
  */
 import { unreachable } from '../base'
 import type {
-  Control, Effects, LogEntryView, LogRecord, MachineStatus, ProtocolMachine, ReadAnswer, RecordLocation, SnapshotHead,
+  Control,
+  Effects,
+  LogEntryView,
+  LogRecord,
+  MachineStatus,
+  ProtocolMachine,
+  ReadAnswer,
+  RecordLocation,
+  SnapshotHead,
 } from '../machine'
 import type { GroupObservation, MemberClaim } from '../observation'
 import { receiveBatch, receiveEntries, receiveFetch, receiveFetchBatch, receiveStable, receiveStatus } from './catch-up'
@@ -20,7 +29,16 @@ import { canExecute, executeCommitted } from './execution'
 import { fingerprintOf } from './fingerprint'
 import type { RecordLocations } from './locations'
 import { countOwnNewView, receiveNewView, receivePassedOn } from './view-entry'
-import { canPropose, proposeBatches, receiveCommit, receiveEvidence, receivePrepare, receivePrePrepare, tryCommit, tryPrepare } from './ordering'
+import {
+  canPropose,
+  proposeBatches,
+  receiveCommit,
+  receiveEvidence,
+  receivePrepare,
+  receivePrePrepare,
+  tryCommit,
+  tryPrepare,
+} from './ordering'
 import { Outputs, type OwnStatement, type WriteCompletion } from './outputs'
 import { receiveAskView, receiveTellView } from './refill'
 import { newViewRecord, refillRecord, stableRecord, viewChangeRecord } from './records'
@@ -55,7 +73,8 @@ export class PbftMachine implements ProtocolMachine {
     const found = decodeFrame(bytes)
     if (found === null) return null
     // Whoever carries it must be who signed it; what others said travels only inside certificates.
-    if (this.#state.group.positionOf(from) !== found.sender || found.sender === this.#state.me) return found.message.kind
+    if (this.#state.group.positionOf(from) !== found.sender || found.sender === this.#state.me)
+      return found.message.kind
     const peer = this.#state.peers[found.sender]
     if (!peer) return found.message.kind
     peer.heardAtTick = this.#state.ticks
@@ -83,13 +102,19 @@ export class PbftMachine implements ProtocolMachine {
       case 'pre-prepare':
       case 'prepare':
       case 'commit':
-        if (message.view > state.view || (message.view === state.view && state.phase === 'changing')) state.future.keep(sender, message.view, frame)
+        if (message.view > state.view || (message.view === state.view && state.phase === 'changing'))
+          state.future.keep(sender, message.view, frame)
         if (message.view !== state.view || state.phase === 'changing') return
         if (message.kind === 'pre-prepare') return receivePrePrepare(state, sender, message, frame)
-        return message.kind === 'prepare' ? receivePrepare(state, sender, message) : receiveCommit(state, sender, message)
-      case 'checkpoint': return receiveCheckpoint(state, sender, message)
-      case 'view-change': return receiveViewChange(state, sender, message, frame, () => state.group.isSigned(found))
-      case 'new-view': return receiveNewView(state, sender, message, frame, () => state.group.isSigned(found))
+        return message.kind === 'prepare'
+          ? receivePrepare(state, sender, message)
+          : receiveCommit(state, sender, message)
+      case 'checkpoint':
+        return receiveCheckpoint(state, sender, message)
+      case 'view-change':
+        return receiveViewChange(state, sender, message, frame, () => state.group.isSigned(found))
+      case 'new-view':
+        return receiveNewView(state, sender, message, frame, () => state.group.isSigned(found))
       case 'request':
       case 'status':
       case 'fetch':
@@ -107,29 +132,46 @@ export class PbftMachine implements ProtocolMachine {
       case 'tell-view':
         if (state.group.isSigned(found)) this.#dispatchSigned(found)
         return
-      default: return unreachable(message)
+      default:
+        return unreachable(message)
     }
   }
 
   #dispatchSigned({ sender, message, signature }: SignedMessage): void {
     const state = this.#state
     switch (message.kind) {
-      case 'request': return receiveRequest(state, sender, message)
-      case 'status': return receiveStatus(state, sender, message)
-      case 'fetch': return receiveFetch(state, sender, message)
-      case 'entries': return receiveEntries(state, sender, message)
-      case 'stable': return receiveStable(state, message.certificate)
-      case 'offer': return receiveOffer(state, sender, message)
-      case 'fetch-chunk': return receiveFetchChunk(state, sender, message)
-      case 'chunk': return receiveChunk(state, sender, message)
-      case 'fetch-batch': return receiveFetchBatch(state, sender, message)
-      case 'batch': return receiveBatch(state, message)
-      case 'evidence': return receiveEvidence(state, message)
-      case 'suspicion': return receiveSuspicion(state, sender, message.view, signature)
-      case 'passed-on': return receivePassedOn(state, message)
-      case 'ask-view': return receiveAskView(state, sender, message)
-      case 'tell-view': return receiveTellView(state, sender, message)
-      default: return
+      case 'request':
+        return receiveRequest(state, sender, message)
+      case 'status':
+        return receiveStatus(state, sender, message)
+      case 'fetch':
+        return receiveFetch(state, sender, message)
+      case 'entries':
+        return receiveEntries(state, sender, message)
+      case 'stable':
+        return receiveStable(state, message.certificate)
+      case 'offer':
+        return receiveOffer(state, sender, message)
+      case 'fetch-chunk':
+        return receiveFetchChunk(state, sender, message)
+      case 'chunk':
+        return receiveChunk(state, sender, message)
+      case 'fetch-batch':
+        return receiveFetchBatch(state, sender, message)
+      case 'batch':
+        return receiveBatch(state, message)
+      case 'evidence':
+        return receiveEvidence(state, message)
+      case 'suspicion':
+        return receiveSuspicion(state, sender, message.view, signature)
+      case 'passed-on':
+        return receivePassedOn(state, message)
+      case 'ask-view':
+        return receiveAskView(state, sender, message)
+      case 'tell-view':
+        return receiveTellView(state, sender, message)
+      default:
+        return
     }
   }
 
@@ -220,7 +262,14 @@ export class PbftMachine implements ProtocolMachine {
 
   get hasEffects(): boolean {
     const state = this.#state
-    return state.out.hasAny || canExecute(state) || canExecuteTentatively(state) || canPropose(state) || canPassOn(state) || needsMarker(state)
+    return (
+      state.out.hasAny ||
+      canExecute(state) ||
+      canExecuteTentatively(state) ||
+      canPropose(state) ||
+      canPassOn(state) ||
+      needsMarker(state)
+    )
   }
 
   drain(): Effects {
@@ -236,8 +285,17 @@ export class PbftMachine implements ProtocolMachine {
     const completion: WriteCompletion = { own: out.own, needs: out.needs, stable: state.stable.sequence }
     return {
       persist: isWriting ? { records: out.records, thenSend: out.thenSend, completion } : null,
-      send: out.send, undoTentative: out.undoTentative, install: out.install, apply: out.apply, checkpoint: out.isCheckpointDue,
-      refused: out.refused, safeReads: out.safeReads, droppedReads: out.droppedReads, controls: out.controls, events: out.events, tentative: out.tentative,
+      send: out.send,
+      undoTentative: out.undoTentative,
+      install: out.install,
+      apply: out.apply,
+      checkpoint: out.isCheckpointDue,
+      refused: out.refused,
+      safeReads: out.safeReads,
+      droppedReads: out.droppedReads,
+      controls: out.controls,
+      events: out.events,
+      tentative: out.tentative,
     }
   }
 
@@ -249,9 +307,15 @@ export class PbftMachine implements ProtocolMachine {
     const state = this.#state
     const role = roleOf(state)
     return {
-      role, isLeader: role === 'leader', term: state.view, leaderId: state.phase === 'active' ? state.group.idOf(state.primary) : null,
-      firstIndex: firstIndex(state), lastIndex: lastIndex(state), persistedIndex: persistedIndex(state),
-      committedIndex: state.committed, appliedIndex: state.applied,
+      role,
+      isLeader: role === 'leader',
+      term: state.view,
+      leaderId: state.phase === 'active' ? state.group.idOf(state.primary) : null,
+      firstIndex: firstIndex(state),
+      lastIndex: lastIndex(state),
+      persistedIndex: persistedIndex(state),
+      committedIndex: state.committed,
+      appliedIndex: state.applied,
     }
   }
 

@@ -136,16 +136,28 @@ export function receivePrepare(state: PbftState, sender: number, message: Prepar
   // Enough have said so: a signature more to verify would change nothing.
   if (slot.isPrepared && slot.proposal !== null && isSame(slot.proposal.digest, message.digest)) return
   if (!state.group.isStatement(sender, message, message.signature)) return
-  slot.prepares.add({ view: message.view, sender, digest: message.digest, signature: message.signature, proposal: message.proposal })
+  slot.prepares.add({
+    view: message.view,
+    sender,
+    digest: message.digest,
+    signature: message.signature,
+    proposal: message.proposal,
+  })
   checkVotes(state, slot)
 }
 
 function reportTwoVotes(state: PbftState, sender: number, slot: Slot, message: Prepare | Commit): void {
   const votes = message.kind === 'prepare' ? slot.prepares : slot.commits
   const known = votes.all.find((vote) => vote.sender === sender)
-  if (!known || isSame(known.digest, message.digest) || !state.group.isStatement(sender, message, message.signature)) return
+  if (!known || isSame(known.digest, message.digest) || !state.group.isStatement(sender, message, message.signature))
+    return
   const { kind, view, sequence } = message
-  state.contradiction(sender, `It signed two different ${kind}s for view ${view}, sequence number ${sequence}.`, { ...known, kind, sequence }, message)
+  state.contradiction(
+    sender,
+    `It signed two different ${kind}s for view ${view}, sequence number ${sequence}.`,
+    { ...known, kind, sequence },
+    message,
+  )
 }
 
 /** Another backup answers another pre-prepare: the primary's signature on it shows who lies. */
@@ -175,7 +187,12 @@ export function reportEquivocation(state: PbftState, one: Proposal, other: Propo
   if (state.phase === 'active') suspect(state, LIED)
 }
 
-const proposalOf = ({ view, sequence, digest, signature }: Proposal): Proposal => ({ view, sequence, digest, signature })
+const proposalOf = ({ view, sequence, digest, signature }: Proposal): Proposal => ({
+  view,
+  sequence,
+  digest,
+  signature,
+})
 
 export function receiveEvidence(state: PbftState, { one, other }: Evidence): void {
   if (one.view !== other.view || one.sequence !== other.sequence || isSame(one.digest, other.digest)) return
@@ -202,7 +219,13 @@ export function tryPrepare(state: PbftState, slot: Slot): void {
   const prepares = slot.prepares.for(proposal.digest).filter(({ replica }) => replica !== state.primary)
   if (prepares.length < needed) return
   const { view, sequence, digest } = proposal
-  const certificate: PreparedCertificate = { view, sequence, digest, proposal: proposal.signature, prepares: prepares.slice(0, needed) }
+  const certificate: PreparedCertificate = {
+    view,
+    sequence,
+    digest,
+    proposal: proposal.signature,
+    prepares: prepares.slice(0, needed),
+  }
   slot.isPrepared = true
   slot.prepared = certificate
   const { signed, signature } = state.statement('commit', proposal)
@@ -221,7 +244,12 @@ export function tryCommit(state: PbftState, slot: Slot): void {
     if (!isQuorum(commits)) continue
     const batch = slot.batch(digest)
     if (batch === null) continue
-    return acceptCommitted(state, { view, sequence: slot.sequence, digest, commits: commits.slice(0, state.group.quorum.size), batch })
+    return acceptCommitted(state, {
+      view,
+      sequence: slot.sequence,
+      digest,
+      commits: commits.slice(0, state.group.quorum.size),
+      batch,
+    })
   }
 }
-

@@ -1,5 +1,15 @@
 /** What the inputs of a turn lead to, collected until it is drained. */
-import type { Committed, ControlOutcome, Frame, LogRecord, MachineEvent, ReceivedSnapshot, RefusedProposal, SafeReads, Tentative } from '../machine'
+import type {
+  Committed,
+  ControlOutcome,
+  Frame,
+  LogRecord,
+  MachineEvent,
+  ReceivedSnapshot,
+  RefusedProposal,
+  SafeReads,
+  Tentative,
+} from '../machine'
 
 /** A statement of this replica that counts here once the write that it rides on is durable. */
 export interface OwnStatement {
@@ -45,7 +55,18 @@ export class Outputs {
   }
 
   get hasAny(): boolean {
-    return this.send.length > 0 || this.records.length > 0 || this.thenSend.length > 0 || this.own.length > 0 || this.undoTentative || this.install !== null ||
-      this.refused.length > 0 || this.safeReads.length > 0 || this.droppedReads.length > 0 || this.controls.length > 0 || this.events.length > 0
+    return (
+      this.send.length > 0 ||
+      this.records.length > 0 ||
+      this.thenSend.length > 0 ||
+      this.own.length > 0 ||
+      this.undoTentative ||
+      this.install !== null ||
+      this.refused.length > 0 ||
+      this.safeReads.length > 0 ||
+      this.droppedReads.length > 0 ||
+      this.controls.length > 0 ||
+      this.events.length > 0
+    )
   }
 }

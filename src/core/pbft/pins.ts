@@ -1,6 +1,6 @@
 /**
- * Snapshots that a source keeps in memory for the replicas that fetch them, with the log that follows. Storage holds only the newest snapshot,
- * and a busy group may replace that snapshot faster than any replica can fetch it.
+ * Snapshots that a source keeps in memory for the replicas that fetch them, with the log that follows. Storage holds
+ * only the newest snapshot, and a busy group may replace that snapshot faster than any replica can fetch it.
  */
 import type { SnapshotHead } from '../machine'
 import { PIN_HEARTBEATS, PINNED_BYTES_MAX, PINNED_ENTRIES_MAX } from './limits'
@@ -10,7 +10,8 @@ import type { Offer } from './types'
 /** Pins the newest snapshot for `replica`. Replicas that fetch the same snapshot share one copy. */
 export function pinSnapshot(state: PbftState, replica: number, head: SnapshotHead, offer: Offer): void {
   const shared = [...state.pins.values()].find((pin) => pin.offer.index === head.index)
-  const chunks = shared?.chunks ?? Array.from({ length: head.chunks }, (_, chunk) => state.config.snapshots.read(head, chunk))
+  const chunks =
+    shared?.chunks ?? Array.from({ length: head.chunks }, (_, chunk) => state.config.snapshots.read(head, chunk))
   state.pins.set(replica, { offer, chunks, usedAtTick: state.ticks })
 }
 
@@ -26,9 +27,15 @@ export function expirePins(state: PbftState): void {
   for (const [replica, pin] of state.pins) if (state.ticks - pin.usedAtTick >= ageMax) state.pins.delete(replica)
 }
 
-/** Returns true if a replica with a pin still lacks this entry of the log. The limits hold against a liar that never catches up. */
+/**
+ * Returns true if a replica with a pin still lacks this entry of the log. The limits hold against a liar that never
+ * catches up.
+ */
 export function isEntryPinned(state: PbftState, sequence: number): boolean {
   const { trailingEntriesMax, logWindowBytesMax } = state.config.limits
-  if (state.log.size > trailingEntriesMax + PINNED_ENTRIES_MAX || state.logBytes > logWindowBytesMax + PINNED_BYTES_MAX) return false
-  return [...state.pins].some(([replica, { offer }]) => sequence > Math.max(offer.index, state.peers[replica]?.executed ?? 0))
+  if (state.log.size > trailingEntriesMax + PINNED_ENTRIES_MAX || state.logBytes > logWindowBytesMax + PINNED_BYTES_MAX)
+    return false
+  return [...state.pins].some(
+    ([replica, { offer }]) => sequence > Math.max(offer.index, state.peers[replica]?.executed ?? 0),
+  )
 }

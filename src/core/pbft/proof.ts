@@ -1,4 +1,7 @@
-/** Proof that a replica lied: two statements that it signed for one place, equal but for the digest. It holds for ever, and for everybody who has the keys. */
+/**
+ * Proof that a replica lied: two statements that it signed for one place, equal but for the digest. It holds for ever,
+ * and for everybody who has the keys.
+ */
 import { ByteReader, ByteWriter } from '../base'
 import type { Signer } from '../machine'
 import { encodeStatement, kindOf } from './codec'
@@ -19,14 +22,24 @@ export function proofOf(replica: number, one: SignedStatement, other: SignedStat
 }
 
 /** Whom `proof` proves to have lied; null where it proves nothing. */
-export function provenLiar(groupId: string, replicas: readonly string[], verify: Signer['verify'], proof: Uint8Array): string | null {
+export function provenLiar(
+  groupId: string,
+  replicas: readonly string[],
+  verify: Signer['verify'],
+  proof: Uint8Array,
+): string | null {
   const reader = new ByteReader(proof)
   const [one, oneSignature, other, otherSignature] = [reader.sized(), reader.sized(), reader.sized(), reader.sized()]
   const place = one.length - DIGEST_BYTES
-  const isOfOnePlace = reader.finished && place > 2 && isSame(one.subarray(0, place), other.subarray(0, place)) && !isSame(one, other)
+  const isOfOnePlace =
+    reader.finished && place > 2 && isSame(one.subarray(0, place), other.subarray(0, place)) && !isSame(one, other)
   // Of other messages a correct replica signs many.
   if (!isOfOnePlace || one.length !== other.length || !STATEMENTS.includes(kindOf(one))) return null
   const liar = one[1] as number
-  const group = new Group(groupId, replicas[0] as string, replicas, { sign: () => new Uint8Array(0), verify, digest: (bytes) => bytes })
+  const group = new Group(groupId, replicas[0] as string, replicas, {
+    sign: () => new Uint8Array(0),
+    verify,
+    digest: (bytes) => bytes,
+  })
   return group.verify(liar, one, oneSignature) && group.verify(liar, other, otherSignature) ? group.idOf(liar) : null
 }

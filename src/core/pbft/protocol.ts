@@ -5,11 +5,16 @@ import type { PbftMachine } from './machine'
 import { PbftRecovery } from './recovery'
 import type { PbftOptions } from './types'
 
-/** PBFT with its options, ready to be opened on what a node's storage holds. All voters of the group are its replicas. */
+/**
+ * PBFT with its options, ready to be opened on what a node's storage holds. All voters of the group are its replicas.
+ */
 export function pbftProtocol(options: PbftOptions): Protocol<PbftMachine> {
   const { checkpointInterval, windowSize } = options
   if (checkpointInterval !== undefined) {
-    assert(checkpointInterval > 0 && (windowSize ?? 2 * checkpointInterval) >= checkpointInterval, 'the window holds at least one checkpoint')
+    assert(
+      checkpointInterval > 0 && (windowSize ?? 2 * checkpointInterval) >= checkpointInterval,
+      'the window holds at least one checkpoint',
+    )
   }
   return { name: 'pbft', takesCheckpoints: true, recover: (config) => new PbftRecovery(config, options) }
 }
@@ -29,7 +34,11 @@ export function liarProtocol(options: PbftOptions, control: LiarControl): Protoc
   return { name: 'pbft', takesCheckpoints: true, recover: (config) => liarRecovery(config, options, control) }
 }
 
-function liarRecovery(config: MachineConfig, options: PbftOptions, { random = config.random, begin, ...lies }: LiarControl): MachineRecovery<LiarMachine> {
+function liarRecovery(
+  config: MachineConfig,
+  options: PbftOptions,
+  { random = config.random, begin, ...lies }: LiarControl,
+): MachineRecovery<LiarMachine> {
   const inner = new PbftRecovery(config, options)
   return {
     record: (record) => inner.record(record),

@@ -18,7 +18,8 @@ import { decodeSnapshotMeta } from './snapshot-meta'
 import { PbftState } from './state'
 import type { PbftOptions } from './types'
 
-const corrupt = (what: string): Result<never, 'corrupt'> => fail('corrupt', what, 'Take this node out and let a fresh one take its place.')
+const corrupt = (what: string): Result<never, 'corrupt'> =>
+  fail('corrupt', what, 'Take this node out and let a fresh one take its place.')
 
 export class PbftRecovery implements MachineRecovery<PbftMachine> {
   readonly #config: MachineConfig
@@ -39,16 +40,20 @@ export class PbftRecovery implements MachineRecovery<PbftMachine> {
   }
 
   snapshot(head: SnapshotHead): Result<undefined, 'corrupt'> {
-    if (decodeSnapshotMeta(head.meta)?.sequence !== head.index) return corrupt('A snapshot does not say what PBFT needs to go on from it.')
+    if (decodeSnapshotMeta(head.meta)?.sequence !== head.index)
+      return corrupt('A snapshot does not say what PBFT needs to go on from it.')
     if (this.#head === null || head.index >= this.#head.index) this.#head = head
     return ok()
   }
 
   finish(): Result<PbftMachine, 'corrupt'> {
     const state = new PbftState(this.#config, this.#options)
-    if (this.#head !== null && !restore(state, this.#head)) return corrupt('A snapshot does not say what PBFT needs to go on from it.')
+    if (this.#head !== null && !restore(state, this.#head))
+      return corrupt('A snapshot does not say what PBFT needs to go on from it.')
     const records = this.#records.map(({ record }) => record)
-    for (const record of records) if (record.kind === 'stable' && record.certificate.sequence > state.stable.sequence) state.stable = record.certificate
+    for (const record of records)
+      if (record.kind === 'stable' && record.certificate.sequence > state.stable.sequence)
+        state.stable = record.certificate
     // What a snapshot carries on may lie behind what was written later, and a refill only goes forward.
     const refilled = records.flatMap((record) => (record.kind === 'refill' ? [record.speaksFrom] : []))
     if (refilled.length > 0) state.speaksFrom = Math.min(...refilled)
@@ -96,7 +101,8 @@ function restoreView(state: PbftState, records: readonly PbftRecord[]): void {
       state.newViewFrame = null
     } else if (record.kind === 'new-view') {
       const { view } = record.message
-      if (view > state.view || (view === state.view && state.phase === 'changing')) beginView(state, record.message, record.frame)
+      if (view > state.view || (view === state.view && state.phase === 'changing'))
+        beginView(state, record.message, record.frame)
     }
   }
   if (state.phase === 'active') return
@@ -116,7 +122,8 @@ function restoreRecord(state: PbftState, record: PbftRecord): void {
       if (sequence <= state.stable.sequence) return
       const slot = state.slot(sequence)
       slot.addBatch(digest, batch)
-      if (state.phase === 'active' && view === state.view) setProposal(state, slot, { view, sequence, digest, signature })
+      if (state.phase === 'active' && view === state.view)
+        setProposal(state, slot, { view, sequence, digest, signature })
       return
     }
     case 'batch':
@@ -143,7 +150,10 @@ function restoreRecord(state: PbftState, record: PbftRecord): void {
   }
 }
 
-/** What follows from durable records was said, or would have been in the next moment: it is said again when a status asks. */
+/**
+ * What follows from durable records was said, or would have been in the next moment: it is said again when a status
+ * asks.
+ */
 function standBy(state: PbftState, slot: Slot): void {
   const { proposal } = slot
   if (proposal === null || state.phase !== 'active' || state.isSilent || slot.batch(proposal.digest) === null) return
@@ -163,13 +173,20 @@ function standBy(state: PbftState, slot: Slot): void {
 
 function needOf(record: PbftRecord): RecordNeed {
   switch (record.kind) {
-    case 'pre-prepare': return record.message.sequence
-    case 'batch': return record.sequence
-    case 'prepared': return record.certificate.sequence
-    case 'committed': return record.entry.sequence
+    case 'pre-prepare':
+      return record.message.sequence
+    case 'batch':
+      return record.sequence
+    case 'prepared':
+      return record.certificate.sequence
+    case 'committed':
+      return record.entry.sequence
     case 'view-change':
-    case 'new-view': return 'view'
-    case 'stable': return 'stable'
-    case 'refill': return 'refill'
+    case 'new-view':
+      return 'view'
+    case 'stable':
+      return 'stable'
+    case 'refill':
+      return 'refill'
   }
 }

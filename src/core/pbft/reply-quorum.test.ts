@@ -40,19 +40,28 @@ describe('replies at a client', () => {
   })
 
   it('are never decided for liars alone, however many replies come in which order', () => {
-    fc.assert(fc.property(fc.shuffledSubarray(IDS), fc.array(fc.nat(2), { minLength: 7, maxLength: 7 }), fc.shuffledSubarray(IDS, { maxLength: 2 }), (order, lies, liars) => {
-      const quorum = new ReplyQuorum(IDS)
-      for (const id of order) quorum.add(id, liars.includes(id) ? bytes(lies[IDS.indexOf(id)] ?? 0) : bytes(9))
-      const { decided } = quorum
-      if (decided !== null) expect(decided).toEqual(bytes(9))
-      expect(order.filter((id) => !liars.includes(id)).length >= 3).toBe(decided !== null)
-    }))
+    fc.assert(
+      fc.property(
+        fc.shuffledSubarray(IDS),
+        fc.array(fc.nat(2), { minLength: 7, maxLength: 7 }),
+        fc.shuffledSubarray(IDS, { maxLength: 2 }),
+        (order, lies, liars) => {
+          const quorum = new ReplyQuorum(IDS)
+          for (const id of order) quorum.add(id, liars.includes(id) ? bytes(lies[IDS.indexOf(id)] ?? 0) : bytes(9))
+          const { decided } = quorum
+          if (decided !== null) expect(decided).toEqual(bytes(9))
+          expect(order.filter((id) => !liars.includes(id)).length >= 3).toBe(decided !== null)
+        },
+      ),
+    )
   })
 })
 
 describe('tentative replies', () => {
   const FOUR = ['a', 'b', 'c', 'd']
-  afterEach(() => { plant(null) })
+  afterEach(() => {
+    plant(null)
+  })
 
   it('need a quorum where f + 1 others would do', () => {
     const quorum = new ReplyQuorum(FOUR)
@@ -106,17 +115,20 @@ describe('tentative replies', () => {
 
   it('are never decided for what no quorum could have prepared in one view', () => {
     const told = fc.record({ id: fc.constantFrom(...IDS), reply: fc.nat(1), view: fc.option(fc.nat(2)) })
-    fc.assert(fc.property(fc.array(told, { maxLength: 30 }), (all) => {
-      const quorum = new ReplyQuorum(IDS)
-      for (const { id, reply, view } of all) {
-        if (view === null) quorum.add(id, bytes(reply))
-        else quorum.addTentative(id, bytes(reply), view)
-      }
-      const { decided } = quorum
-      if (decided === null) return
-      const givers = (isOf: (view: number | null) => boolean): number => new Set(all.filter(({ reply, view }) => reply === decided[0] && isOf(view)).map(({ id }) => id)).size
-      const isPrepared = [0, 1, 2].some((view) => givers((each) => each === null || each === view) >= 5)
-      expect(isPrepared || givers((view) => view === null) >= 3).toBe(true)
-    }))
+    fc.assert(
+      fc.property(fc.array(told, { maxLength: 30 }), (all) => {
+        const quorum = new ReplyQuorum(IDS)
+        for (const { id, reply, view } of all) {
+          if (view === null) quorum.add(id, bytes(reply))
+          else quorum.addTentative(id, bytes(reply), view)
+        }
+        const { decided } = quorum
+        if (decided === null) return
+        const givers = (isOf: (view: number | null) => boolean): number =>
+          new Set(all.filter(({ reply, view }) => reply === decided[0] && isOf(view)).map(({ id }) => id)).size
+        const isPrepared = [0, 1, 2].some((view) => givers((each) => each === null || each === view) >= 5)
+        expect(isPrepared || givers((view) => view === null) >= 3).toBe(true)
+      }),
+    )
   })
 })

@@ -1,8 +1,9 @@
 /**
- * What a client of PBFT does with replies (OSDI 1999, sections 4.1 and 5.1.2): f + 1 equal replies of different replicas hold one of a
- * correct replica, and that one is the outcome. Tentative replies count where a quorum gave equal ones in one view, replies that are no
- * longer tentative among them: either a correct replica has committed it, or enough have prepared it in that view for all later ones to
- * take it over. In different views they may have prepared it and something else in between. Pure; one for each request.
+ * What a client of PBFT does with replies (OSDI 1999, sections 4.1 and 5.1.2): f + 1 equal replies of different
+ * replicas hold one of a correct replica, and that one is the outcome. Tentative replies count where a quorum gave
+ * equal ones in one view, replies that are no longer tentative among them: either a correct replica has committed it,
+ * or enough have prepared it in that view for all later ones to take it over. In different views they may have prepared
+ * it and something else in between. Pure; one for each request.
  */
 import { assert } from '../base'
 import { ByzantineQuorum } from '../quorum'
@@ -22,19 +23,29 @@ interface TentativeReply {
 export class ReplyQuorum {
   readonly #quorum: ByzantineQuorum
   readonly #needed: number
-  /** The first reply of each replica that is not tentative. Here and below equal replies are one object, so that large ones are compared once. */
+  /**
+   * The first reply of each replica that is not tentative. Here and below equal replies are one object, so that large
+   * ones are compared once.
+   */
   readonly #replies = new Map<string, Uint8Array>()
-  /** The tentative one of each replica in its latest view. It stays true of that view whatever the replica says later. */
+  /**
+   * The tentative one of each replica in its latest view. It stays true of that view whatever the replica says later.
+   */
   readonly #tentative = new Map<string, TentativeReply>()
   /** Replicas that gave two different replies. */
   readonly #wavering = new Set<string>()
   #decided: Uint8Array | null = null
 
-  /** `needed`: f + 1 equal replies unless told otherwise; a read that was not ordered needs a quorum (section 5.1.3). */
+  /**
+   * `needed`: f + 1 equal replies unless told otherwise; a read that was not ordered needs a quorum (section 5.1.3).
+   */
   constructor(replicas: readonly string[], needed?: number) {
     this.#quorum = new ByzantineQuorum(replicas)
     this.#needed = needed ?? this.#quorum.weakSize
-    assert(this.#needed >= this.#quorum.weakSize && this.#needed <= replicas.length, 'f + 1 replies or more, and no more than there are replicas')
+    assert(
+      this.#needed >= this.#quorum.weakSize && this.#needed <= replicas.length,
+      'f + 1 replies or more, and no more than there are replicas',
+    )
   }
 
   /** The reply that is now decided, or null. Replies of strangers, and second ones, do not count. */
@@ -47,7 +58,8 @@ export class ReplyQuorum {
     }
     const reply = this.#known(given)
     this.#replies.set(replicaId, reply)
-    if (this.#decided === null && (this.#givers(reply).length >= this.#needed || this.#isPreparedInSomeView(reply))) this.#decided = reply
+    if (this.#decided === null && (this.#givers(reply).length >= this.#needed || this.#isPreparedInSomeView(reply)))
+      this.#decided = reply
     return this.#decided
   }
 
@@ -63,7 +75,9 @@ export class ReplyQuorum {
   }
 
   #isPreparedInSomeView(reply: Uint8Array): boolean {
-    return [...new Set([...this.#tentative.values()].map(({ view }) => view))].some((view) => this.#isPreparedIn(view, reply))
+    return [...new Set([...this.#tentative.values()].map(({ view }) => view))].some((view) =>
+      this.#isPreparedIn(view, reply),
+    )
   }
 
   #isPreparedIn(view: number, reply: Uint8Array): boolean {
@@ -93,14 +107,19 @@ export class ReplyQuorum {
     return this.#needed - best
   }
 
-  /** True when every replica answered and none of the replies has enough: they depend on the moment (a read beside writes). Ask again. */
+  /**
+   * True when every replica answered and none of the replies has enough: they depend on the moment (a read beside
+   * writes). Ask again.
+   */
   get isSplit(): boolean {
     return this.#decided === null && this.#quorum.voters.length - this.#replies.size < this.missing
   }
 
   /** Who gave the decided reply, tentatively or not. */
   agreeing(): readonly string[] {
-    return this.#quorum.voters.filter((id) => this.#replies.get(id) === this.#decided || this.#tentative.get(id)?.reply === this.#decided)
+    return this.#quorum.voters.filter(
+      (id) => this.#replies.get(id) === this.#decided || this.#tentative.get(id)?.reply === this.#decided,
+    )
   }
 
   /** Who contradicted the decided reply, or itself. Empty until there is a decision. */

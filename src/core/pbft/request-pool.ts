@@ -1,4 +1,7 @@
-/** Requests that are known here and not yet executed, oldest first: this node's own, with who waits for them, and those passed on by others. */
+/**
+ * Requests that are known here and not yet executed, oldest first: this node's own, with who waits for them, and those
+ * passed on by others.
+ */
 import { ITEM_OVERHEAD_BYTES } from './batch'
 import { REQUEST_BYTES_PER_SOURCE_MAX, REQUESTS_PER_SOURCE_MAX } from './limits'
 import type { Item } from './types'
@@ -57,7 +60,10 @@ export class RequestPool {
     return null
   }
 
-  /** Returns how many bytes of a batch the markers and repeats of `source` need that have no sequence number from this replica. */
+  /**
+   * Returns how many bytes of a batch the markers and repeats of `source` need that have no sequence number from this
+   * replica.
+   */
   repeatableBytes(source: number): number {
     return (this.#accounts[source] as Account).repeatableBytes
   }
@@ -72,10 +78,20 @@ export class RequestPool {
     const known = this.#pending.get(item.id)
     if (known) return known
     const account = this.#accounts[source] as Account
-    if (account.requests >= REQUESTS_PER_SOURCE_MAX || account.bytes + item.data.length > REQUEST_BYTES_PER_SOURCE_MAX) return null
+    if (account.requests >= REQUESTS_PER_SOURCE_MAX || account.bytes + item.data.length > REQUEST_BYTES_PER_SOURCE_MAX)
+      return null
     account.requests++
     account.bytes += item.data.length
-    const request = { item, source, tokens: [], reads: [], sinceTick: tick, sentAtTick: null, ticksAsOldest: 0, isAssigned: false }
+    const request = {
+      item,
+      source,
+      tokens: [],
+      reads: [],
+      sinceTick: tick,
+      sentAtTick: null,
+      ticksAsOldest: 0,
+      isAssigned: false,
+    }
     this.#pending.set(item.id, request)
     this.#unsent++
     this.#countRepeatable(request, 1)

@@ -1,7 +1,7 @@
 /**
- * The requests that were executed last, in order. An exact duplicate within the window is not executed again, on no replica, since the
- * window is part of the checkpointed state. Past the window, and for a request that is asked for again on purpose, the state machine's
- * sessions answer.
+ * The requests that were executed last, in order. An exact duplicate within the window is not executed again, on no
+ * replica, since the window is part of the checkpointed state. Past the window, and for a request that is asked for
+ * again on purpose, the state machine's sessions answer.
  */
 import { fromHex, toHex } from '../base'
 import { ID_BYTES } from './batch'
@@ -34,7 +34,10 @@ export class RequestWindow {
     }
   }
 
-  /** For each of `ids`, whether it would be new if they were added in this order. There are no more of them than the window holds. */
+  /**
+   * For each of `ids`, whether it would be new if they were added in this order. There are no more of them than the
+   * window holds.
+   */
   wouldAdd(ids: readonly string[]): boolean[] {
     const added = new Set<string>()
     const gone = new Set<string>()

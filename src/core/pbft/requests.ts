@@ -1,4 +1,6 @@
-/** Requests on their way to the primary: passed on, sent again to all when it does not order them, given up in the end. */
+/**
+ * Requests on their way to the primary: passed on, sent again to all when it does not order them, given up in the end.
+ */
 import { ByteWriter, type Random } from '../base'
 import { decodeBatch, encodeBatch, ITEM_OVERHEAD_BYTES, makeItem } from './batch'
 import { askAgain } from './execution'
@@ -9,8 +11,8 @@ import type { PbftState } from './state'
 import type { Item, Request } from './types'
 
 /**
- * Random words of a marker. One that comes through the order twice would let a read be answered too early, so that no liar must be able to guess the next
- * one and have it ordered beforehand.
+ * Random words of a marker. One that comes through the order twice would let a read be answered too early, so that no
+ * liar must be able to guess the next one and have it ordered beforehand.
  */
 const MARKER_WORDS = 4
 const WORD = 0x1_0000_0000
@@ -66,13 +68,15 @@ export function receiveRequest(state: PbftState, sender: number, message: Reques
   for (const item of items) {
     if (item.data.length > state.config.limits.commandBytesMax || !isAuthentic(state, item)) continue
     if (state.window.has(item.id)) continue
-    // No window stops markers and repeats, so a liar has an endless supply. One batch of them may wait; a correct sender retries the rest.
+    // No window stops markers and repeats, so a liar has an endless supply. One batch of them may wait; a correct
+    // sender retries the rest.
     if (item.kind !== 'command' && state.pool.repeatableBytes(sender) >= state.config.limits.appendBytesMax) continue
     state.pool.add(item, sender, state.ticks)
   }
 }
 
-export const canPassOn = (state: PbftState): boolean => state.phase === 'active' && !state.isPrimary && state.pool.hasNew
+export const canPassOn = (state: PbftState): boolean =>
+  state.phase === 'active' && !state.isPrimary && state.pool.hasNew
 
 /** To the primary of this view, all that it was not yet told of. */
 export function passOn(state: PbftState): void {
@@ -82,19 +86,26 @@ export function passOn(state: PbftState): void {
 }
 
 /**
- * At every heartbeat: what the primary has not ordered is sent again; this node's own to all, who will then watch the primary too. Not by
- * a replica that is behind: what waits here may be executed already, and to order it again would move on the state that it is fetching.
+ * At every heartbeat: what the primary has not ordered is sent again; this node's own to all, who will then watch the
+ * primary too. Not by a replica that is behind: what waits here may be executed already, and to order it again would
+ * move on the state that it is fetching.
  */
 export function passOnAgain(state: PbftState): void {
   if (state.phase !== 'active' || state.isBehind) return
   const age = RETRANSMIT_HEARTBEATS * state.config.timing.heartbeatTicks
-  const due = [...state.pool.values()].filter((request) => !request.isAssigned && request.sentAtTick !== null && state.ticks - request.sentAtTick >= age)
+  const due = [...state.pool.values()].filter(
+    (request) => !request.isAssigned && request.sentAtTick !== null && state.ticks - request.sentAtTick >= age,
+  )
   // The oldest request goes first: the primary may have room for one batch only.
   const oldest = state.pool.oldest()
   if (oldest === null || due.length === 0) return
   if (due[0] !== oldest) due.unshift(oldest)
   const backups = state.group.replicas.map((_, i) => i).filter((i) => i !== state.me && i !== state.primary)
-  sendRequests(state, due.filter((request) => request.source === state.me), backups)
+  sendRequests(
+    state,
+    due.filter((request) => request.source === state.me),
+    backups,
+  )
   if (!state.isPrimary) sendRequests(state, due, [state.primary])
 }
 
@@ -124,7 +135,8 @@ export function giveUpOld(state: PbftState): void {
   for (const request of [...state.pool.values()]) {
     if (state.ticks - request.sinceTick < ageMax) return
     state.pool.take(request.item.id)
-    for (const token of request.tokens) state.out.refused.push({ token, refusal: { kind: 'unknown', why: 'timed-out' } })
+    for (const token of request.tokens)
+      state.out.refused.push({ token, refusal: { kind: 'unknown', why: 'timed-out' } })
     if (request.reads.length > 0) dropReads(state, request.reads)
     if (state.markerId === request.item.id) state.markerId = null
   }

@@ -28,7 +28,9 @@ export class Votes {
 
   /** For one digest, in the order of replicas. */
   for(digest: Uint8Array): SignatureOf[] {
-    return this.#votes.filter((vote) => isSame(vote.digest, digest)).map(({ sender, signature }) => ({ replica: sender, signature }))
+    return this.#votes
+      .filter((vote) => isSame(vote.digest, digest))
+      .map(({ sender, signature }) => ({ replica: sender, signature }))
       .sort((one, other) => one.replica - other.replica)
   }
 
@@ -58,7 +60,10 @@ export class Slot {
   sinceTick = 0
   /** When anything of it was last sent again, by replica. */
   readonly sentAtTick = new Map<number, number>()
-  /** Batches of any view since the last stable checkpoint, for a certificate of an old view may come back. The oldest is first. */
+  /**
+   * Batches of any view since the last stable checkpoint, for a certificate of an old view may come back. The oldest is
+   * first.
+   */
   readonly #batches: { readonly digest: Uint8Array; readonly batch: Uint8Array }[] = []
 
   constructor(sequence: number) {
@@ -77,7 +82,9 @@ export class Slot {
   addBatch(digest: Uint8Array, batch: Uint8Array): void {
     if (this.batch(digest) !== null || this.#batches.push({ digest, batch }) <= BATCHES_PER_SEQUENCE_MAX) return
     const needed = [this.prepared, this.proposal]
-    const oldest = this.#batches.findIndex((each) => !needed.some((one) => one !== null && isSame(one.digest, each.digest)))
+    const oldest = this.#batches.findIndex(
+      (each) => !needed.some((one) => one !== null && isSame(one.digest, each.digest)),
+    )
     this.#batches.splice(oldest, 1)
   }
 

@@ -1,4 +1,7 @@
-/** The protocol's part of a snapshot: what a checkpoint certificate vouches for, and the certificates known when it was written. */
+/**
+ * The protocol's part of a snapshot: what a checkpoint certificate vouches for, and the certificates known when it was
+ * written.
+ */
 import { ByteWriter, readWhole } from '../base'
 import { readCheckpointCertificate, readDigest, readNumber, writeCheckpointCertificate } from './certificate-codec'
 import type { CheckpointCertificate } from './types'
@@ -26,8 +29,15 @@ export function encodeSnapshotMeta({ sequence, stateDigest, window, certificate,
 }
 
 /** Null where the bytes are no such part. */
-export const decodeSnapshotMeta = (bytes: Uint8Array): SnapshotMeta | null => readWhole(bytes, (reader) => {
-  const certificate = (): CheckpointCertificate | null => (reader.flag() ? readCheckpointCertificate(reader) : null)
-  if (reader.byte() !== VERSION) return null
-  return { sequence: readNumber(reader), stateDigest: readDigest(reader), window: reader.sized(), certificate: certificate(), stable: certificate() }
-})
+export const decodeSnapshotMeta = (bytes: Uint8Array): SnapshotMeta | null =>
+  readWhole(bytes, (reader) => {
+    const certificate = (): CheckpointCertificate | null => (reader.flag() ? readCheckpointCertificate(reader) : null)
+    if (reader.byte() !== VERSION) return null
+    return {
+      sequence: readNumber(reader),
+      stateDigest: readDigest(reader),
+      window: reader.sized(),
+      certificate: certificate(),
+      stable: certificate(),
+    }
+  })

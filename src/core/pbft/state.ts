@@ -1,11 +1,21 @@
-/** The state of one replica; ordering, execution, checkpoints, view-change, view-entry, catch-up and transfer act on it. */
+/**
+ * The state of one replica; ordering, execution, checkpoints, view-change, view-entry, catch-up and transfer act on it.
+ */
 import { toHex } from '../base'
 import type { MachineConfig } from '../machine'
 import { encodeBody, encodeStatement, encodeStatementFrame, type Unsigned } from './codec'
 import { EMPTY_BATCH } from './batch'
 import { FutureFrames } from './future-frames'
 import { Group } from './group'
-import { CHECKPOINT_INTERVAL_MAX, CHECKPOINTS_UNWRITTEN_MAX, DOUBLINGS_MAX, NEW_VIEW_BYTES_MAX, PIPELINE_MAX, REPORTS_REMEMBERED, TIMEOUT_ELECTIONS } from './limits'
+import {
+  CHECKPOINT_INTERVAL_MAX,
+  CHECKPOINTS_UNWRITTEN_MAX,
+  DOUBLINGS_MAX,
+  NEW_VIEW_BYTES_MAX,
+  PIPELINE_MAX,
+  REPORTS_REMEMBERED,
+  TIMEOUT_ELECTIONS,
+} from './limits'
 import { Outputs, type OwnStatement } from './outputs'
 import { proofOf, type SignedStatement } from './proof'
 import { RequestPool } from './request-pool'
@@ -13,7 +23,18 @@ import { RequestWindow } from './request-window'
 import { Slot } from './slot'
 import { Trace, type TraceEntry } from './trace'
 import type {
-  Checkpoint, CheckpointCertificate, CommittedEntry, Evidence, MessageKind, Offer, PbftOptions, Proposal, SignatureOf, Statement, StatementKind, ViewChange,
+  Checkpoint,
+  CheckpointCertificate,
+  CommittedEntry,
+  Evidence,
+  MessageKind,
+  Offer,
+  PbftOptions,
+  Proposal,
+  SignatureOf,
+  Statement,
+  StatementKind,
+  ViewChange,
 } from './types'
 import type { SnapshotMeta } from './snapshot-meta'
 
@@ -57,7 +78,11 @@ const SIGNATURE_BYTES = 67
 /** The largest power of two up to the limit for which a quorum of full view changes fits in a new-view frame. */
 export function defaultCheckpointInterval(quorum: number): number {
   let interval = CHECKPOINT_INTERVAL_MAX
-  while (interval > 2 && 2 * interval * quorum * (CERTIFICATE_BYTES + SIGNATURE_BYTES * (quorum - 1)) > NEW_VIEW_BYTES_MAX) interval /= 2
+  while (
+    interval > 2 &&
+    2 * interval * quorum * (CERTIFICATE_BYTES + SIGNATURE_BYTES * (quorum - 1)) > NEW_VIEW_BYTES_MAX
+  )
+    interval /= 2
   return interval
 }
 
@@ -99,7 +124,10 @@ export class PbftState {
   /** The latest valid one of each replica, for this view or a later one. */
   readonly viewChanges = new Map<number, { readonly message: ViewChange; readonly frame: Uint8Array }>()
 
-  /** It lost its log: in earlier views than this one it says nothing that counts (refill.ts). 0 once it takes part like the others, or always did. */
+  /**
+   * It lost its log: in earlier views than this one it says nothing that counts (refill.ts). 0 once it takes part like
+   * the others, or always did.
+   */
   speaksFrom = 0
   /** While it asks where the others are: what they have to repeat, and the lowest view that each has told since. */
   question: Uint8Array | null = null
@@ -114,7 +142,10 @@ export class PbftState {
   highest = 0
   /** The last sequence number that this replica gave out as primary. */
   lastProposed = 0
-  /** Committed entries in the order of sequence numbers without gaps: those to be executed, and recent ones for replicas that are behind. */
+  /**
+   * Committed entries in the order of sequence numbers without gaps: those to be executed, and recent ones for replicas
+   * that are behind.
+   */
   readonly log = new Map<number, CommittedEntry>()
   logBytes = 0
   /** Handed out for execution. */
@@ -170,7 +201,15 @@ export class PbftState {
     const count = this.group.replicas.length
     this.pool = new RequestPool(count)
     this.future = new FutureFrames(count)
-    this.peers = Array.from({ length: count }, () => ({ heardAtTick: null, view: 0, isChanging: false, stable: 0, executed: 0, answered: 0, helpedAtTick: null }))
+    this.peers = Array.from({ length: count }, () => ({
+      heardAtTick: null,
+      view: 0,
+      isChanging: false,
+      stable: 0,
+      executed: 0,
+      answered: 0,
+      helpedAtTick: null,
+    }))
   }
 
   get me(): number {
@@ -206,7 +245,9 @@ export class PbftState {
 
   /** Executing waits for what other replicas or the disk must bring: no fault of the primary. */
   get isBehind(): boolean {
-    return this.isDiskBehind || this.installing !== null || this.transfer !== null || this.executed < this.stable.sequence
+    return (
+      this.isDiskBehind || this.installing !== null || this.transfer !== null || this.executed < this.stable.sequence
+    )
   }
 
   /** Ticks without progress until this replica gives up on a view. */
@@ -230,7 +271,10 @@ export class PbftState {
     return encodeStatementFrame(signed, this.group.sign(signed), null)
   }
 
-  statement(kind: StatementKind, about: Omit<Statement, 'kind'>): { readonly signed: Uint8Array; readonly signature: Uint8Array } {
+  statement(
+    kind: StatementKind,
+    about: Omit<Statement, 'kind'>,
+  ): { readonly signed: Uint8Array; readonly signature: Uint8Array } {
     const { view, sequence, digest } = about
     const signed = encodeStatement(this.me, { kind, view, sequence, digest })
     return { signed, signature: this.group.sign(signed) }
@@ -264,7 +308,12 @@ export class PbftState {
     if (this.#reported.has(key)) return
     if (this.#reported.size >= REPORTS_REMEMBERED) this.#reported.clear()
     this.#reported.add(key)
-    this.out.events.push({ kind: 'misbehaviour', nodeId: this.group.idOf(replica), what, ...(proof === undefined ? {} : { proof }) })
+    this.out.events.push({
+      kind: 'misbehaviour',
+      nodeId: this.group.idOf(replica),
+      what,
+      ...(proof === undefined ? {} : { proof }),
+    })
   }
 
   /** It signed two different things for one place. */
@@ -276,7 +325,11 @@ export class PbftState {
     if (this.isWatched) this.trace.note(entry)
   }
 
-  noteCertificate(kind: 'prepared' | 'committed', about: Omit<Proposal, 'signature'>, signatures: readonly SignatureOf[]): void {
+  noteCertificate(
+    kind: 'prepared' | 'committed',
+    about: Omit<Proposal, 'signature'>,
+    signatures: readonly SignatureOf[],
+  ): void {
     if (!this.isWatched) return
     const signers = signatures.map(({ replica }) => this.group.idOf(replica))
     const primary = this.group.idOf(this.group.primaryOf(about.view))
@@ -294,6 +347,13 @@ export class PbftState {
   }
 
   noteSaid(statement: StatementKind, about: Omit<Proposal, 'signature'>): void {
-    if (this.isWatched) this.trace.note({ kind: 'said', statement, view: about.view, sequence: about.sequence, digest: toHex(about.digest) })
+    if (this.isWatched)
+      this.trace.note({
+        kind: 'said',
+        statement,
+        view: about.view,
+        sequence: about.sequence,
+        digest: toHex(about.digest),
+      })
   }
 }

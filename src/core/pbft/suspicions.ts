@@ -1,8 +1,9 @@
 /**
- * Who gives up on a view (after the "I hate the primary" message of Zyzzyva, Kotla et al., SOSP 2007). A replica that leaves a view must never
- * speak in it again, so one that left alone would be lost to its group until the next view change. It says its suspicion first, goes on taking part,
- * and leaves with f + 1 suspicions: a correct one among them, and proof that makes everyone follow. As it leaves, it proves what was prepared in the view
- * and before (OSDI 1999, section 4.4).
+ * Who gives up on a view (after the "I hate the primary" message of Zyzzyva, Kotla et al., SOSP 2007). A replica that
+ * leaves a view must never speak in it again, so one that left alone would be lost to its group until the next view
+ * change. It says its suspicion first, goes on taking part, and leaves with f + 1 suspicions: a correct one among them,
+ * and proof that makes everyone follow. As it leaves, it proves what was prepared in the view and before (OSDI 1999,
+ * section 4.4).
  */
 import { encodeBody, encodeGrounds, encodeStatementFrame } from './codec'
 import { viewChangeRecord } from './records'
@@ -31,7 +32,8 @@ export function receiveSuspicion(state: PbftState, sender: number, view: number,
 }
 
 function leaveIfGivenUp(state: PbftState, view: number, why: string): void {
-  const grounds = [...state.suspicions].flatMap(([replica, each]): SignatureOf[] => (each.view === view ? [{ replica, signature: each.signature }] : []))
+  const grounds = [...state.suspicions]
+    .flatMap(([replica, each]): SignatureOf[] => (each.view === view ? [{ replica, signature: each.signature }] : []))
     .sort((one, other) => one.replica - other.replica)
   if (isEnough(state, view, grounds)) startViewChange(state, view + 1, why, grounds)
 }
@@ -39,7 +41,9 @@ function leaveIfGivenUp(state: PbftState, view: number, why: string): void {
 export const isGivenUp = (state: PbftState, view: number, grounds: readonly SignatureOf[]): boolean =>
   isEnough(state, view, grounds) && state.group.areSuspicions(view, grounds)
 
-/** f + 1, so a correct one among them; or the primary of the present view, which gives up nothing but its own office. */
+/**
+ * f + 1, so a correct one among them; or the primary of the present view, which gives up nothing but its own office.
+ */
 function isEnough(state: PbftState, view: number, grounds: readonly SignatureOf[]): boolean {
   if (grounds.length >= state.group.quorum.weakSize) return true
   return view === state.view && state.phase === 'active' && grounds.some(({ replica }) => replica === state.primary)
@@ -47,7 +51,8 @@ function isEnough(state: PbftState, view: number, grounds: readonly SignatureOf[
 
 /** Leaves the present view for `view`: from now on nothing is accepted in earlier ones. `grounds`: see the message. */
 export function startViewChange(state: PbftState, view: number, why: string, grounds: readonly SignatureOf[]): void {
-  // What it prepared and has forgotten would be missing in its word: the others decide, and it follows with their new-view.
+  // What it prepared and has forgotten would be missing in its word: the others decide, and it follows with their
+  // new-view.
   if (state.isRefilling) return
   const wasRole = roleOf(state)
   undoTentative(state)
@@ -79,7 +84,13 @@ export function roleOf(state: PbftState): 'leader' | 'follower' | 'candidate' {
 function ownViewChange(state: PbftState): ViewChange {
   const prepared = [...state.slots.values()].flatMap((slot) => (slot.prepared ? [slot.prepared] : []))
   prepared.sort((one, other) => one.sequence - other.sequence)
-  return { kind: 'view-change', view: state.view, stable: state.stable.sequence === 0 ? null : state.stable, prepared, grounds: [] }
+  return {
+    kind: 'view-change',
+    view: state.view,
+    stable: state.stable.sequence === 0 ? null : state.stable,
+    prepared,
+    grounds: [],
+  }
 }
 
 function dropOldViewChanges(state: PbftState): void {

@@ -8,7 +8,7 @@ import { PbftGroup } from '../../../test/group/pbft'
 import { plant } from '../../../test/simulation/planted/switch'
 
 const isCommit = ({ kind }: Packet): boolean => kind === 'commit'
-const text = (command: Uint8Array | null): string => (command === null ? '-' : utf8Decode(command) ?? '?')
+const text = (command: Uint8Array | null): string => (command === null ? '-' : (utf8Decode(command) ?? '?'))
 
 /** What a replica hands out from now on, in order: `tentative 1 in 0: a`, `undo`, `apply 1: a`. */
 function storyOf({ machine }: GroupNode<PbftMachine>): string[] {
@@ -18,8 +18,17 @@ function storyOf({ machine }: GroupNode<PbftMachine>): string[] {
     const effects = drain()
     const { undoTentative, apply, tentative } = effects
     if (undoTentative === true) story.push('undo')
-    for (const index of new Set(apply.map((each) => each.index))) story.push(`apply ${index}: ${apply.filter((each) => each.index === index).map(({ command }) => text(command)).join(' ')}`)
-    if (tentative) story.push(`tentative ${tentative.index} in ${tentative.term}: ${tentative.commands.map(({ command }) => text(command)).join(' ')}`)
+    for (const index of new Set(apply.map((each) => each.index)))
+      story.push(
+        `apply ${index}: ${apply
+          .filter((each) => each.index === index)
+          .map(({ command }) => text(command))
+          .join(' ')}`,
+      )
+    if (tentative)
+      story.push(
+        `tentative ${tentative.index} in ${tentative.term}: ${tentative.commands.map(({ command }) => text(command)).join(' ')}`,
+      )
     return effects
   }
   return story
@@ -31,7 +40,9 @@ function begin(tentative = true): { group: PbftGroup; at: (id: string) => string
   return { group, at: (id) => all.get(id) ?? [], stories: () => [...all.values()].map((story) => story.join('; ')) }
 }
 
-afterEach(() => { plant(null) })
+afterEach(() => {
+  plant(null)
+})
 
 describe('tentative execution', () => {
   it('is off unless it is turned on', () => {
@@ -71,7 +82,8 @@ describe('tentative execution', () => {
     group.settle(isCommit)
     expect(stories()).toEqual(Array(4).fill('tentative 1 in 0: a'))
     group.run(8)
-    for (const story of stories()) expect(story).toMatch(/^tentative 1 in 0: a; apply 1: a; (tentative 2 in 0: b; )?apply 2: b$/)
+    for (const story of stories())
+      expect(story).toMatch(/^tentative 1 in 0: a; apply 1: a; (tentative 2 in 0: b; )?apply 2: b$/)
   })
 
   it('does not pass over a number that is not prepared', () => {
@@ -113,18 +125,27 @@ describe('tentative execution', () => {
 describe('the window of executed requests', () => {
   it('says beforehand what adding would do', () => {
     const id = (value: number): string => toHex(Uint8Array.from({ length: 16 }, (_, i) => (i === 0 ? value : 0)))
-    fc.assert(fc.property(fc.integer({ min: 1, max: 5 }), fc.array(fc.nat(9)), fc.array(fc.nat(9)), (capacity, before, asked) => {
-      const window = new RequestWindow(capacity)
-      for (const each of before) if (!window.has(id(each))) window.add(id(each))
-      const ids = asked.slice(0, capacity).map(id)
-      const said = window.wouldAdd(ids)
-      const encoded = toHex(window.encode())
-      expect(toHex(window.encode())).toBe(encoded)
-      expect(said).toEqual(ids.map((each) => {
-        if (window.has(each)) return false
-        window.add(each)
-        return true
-      }))
-    }))
+    fc.assert(
+      fc.property(
+        fc.integer({ min: 1, max: 5 }),
+        fc.array(fc.nat(9)),
+        fc.array(fc.nat(9)),
+        (capacity, before, asked) => {
+          const window = new RequestWindow(capacity)
+          for (const each of before) if (!window.has(id(each))) window.add(id(each))
+          const ids = asked.slice(0, capacity).map(id)
+          const said = window.wouldAdd(ids)
+          const encoded = toHex(window.encode())
+          expect(toHex(window.encode())).toBe(encoded)
+          expect(said).toEqual(
+            ids.map((each) => {
+              if (window.has(each)) return false
+              window.add(each)
+              return true
+            }),
+          )
+        },
+      ),
+    )
   })
 })

@@ -1,8 +1,8 @@
 /**
- * Tentative execution (OSDI 1999, section 5.1.2): a batch that is prepared here is executed before it is committed, if everything below
- * it is committed and executed. A client that hears so from a quorum in one view knows as much as a replica with a quorum of commits:
- * prepared certificates of a quorum are durable, and every later view takes the batch over. One sequence number ahead: what follows
- * would rest on a state that may be undone.
+ * Tentative execution (OSDI 1999, section 5.1.2): a batch that is prepared here is executed before it is committed, if
+ * everything below it is committed and executed. A client that hears so from a quorum in one view knows as much as a
+ * replica with a quorum of commits: prepared certificates of a quorum are durable, and every later view takes the batch
+ * over. One sequence number ahead: what follows would rest on a state that may be undone.
  */
 import { decodeBatch } from './batch'
 import { isSame } from './group'
@@ -17,7 +17,8 @@ interface Candidate {
 export const canExecuteTentatively = (state: PbftState): boolean => candidateOf(state) !== null
 
 function candidateOf(state: PbftState): Candidate | null {
-  if (!state.isTentative || state.tentative !== null || state.phase !== 'active' || state.installing !== null) return null
+  if (!state.isTentative || state.tentative !== null || state.phase !== 'active' || state.installing !== null)
+    return null
   if (state.executed !== state.committed) return null
   const slot = state.slots.get(state.executed + 1)
   // Where this replica's own commit counts, the certificate is durable: the answer to the client is the same word.
@@ -29,7 +30,10 @@ function candidateOf(state: PbftState): Candidate | null {
 export function executeTentatively(state: PbftState): void {
   const candidate = candidateOf(state)
   if (candidate === null) return
-  const { proposal: { view, sequence, digest }, batch } = candidate
+  const {
+    proposal: { view, sequence, digest },
+    batch,
+  } = candidate
   const items = fresh(state, decodeBatch(state.group, batch) ?? [])
   const commands = items.map(({ id, data }) => ({ command: data, token: state.pool.get(id)?.tokens[0] ?? 0 }))
   state.tentative = { sequence, digest }
@@ -37,7 +41,10 @@ export function executeTentatively(state: PbftState): void {
   state.noteTentative(sequence, view, digest)
 }
 
-/** Those that will be handed to the state machine when the batch is executed: see execution.ts, which changes the window for good. */
+/**
+ * Those that will be handed to the state machine when the batch is executed: see execution.ts, which changes the window
+ * for good.
+ */
 function fresh(state: PbftState, items: readonly Item[]): Item[] {
   const commands = items.filter(({ kind }) => kind === 'command')
   const isNew = state.window.wouldAdd(commands.map(({ id }) => id))

@@ -43,12 +43,14 @@ function watchPrimary(state: PbftState): void {
   }
   state.timer++
   if (state.timer >= state.timeoutTicks) return suspect(state, 'nothing was executed in time')
-  if (tickOldest(state) >= STARVATION_TIMEOUTS * state.timeoutTicks) suspect(state, 'a request starved while others were executed')
+  if (tickOldest(state) >= STARVATION_TIMEOUTS * state.timeoutTicks)
+    suspect(state, 'a request starved while others were executed')
 }
 
 /**
- * Counts a tick for the oldest request of each source, and returns the highest count. Time behind older requests of the same source does not count:
- * a long queue is no fault of the primary. Sources count separately, so that a liar cannot hide a starved request behind its own requests.
+ * Counts a tick for the oldest request of each source, and returns the highest count. Time behind older requests of the
+ * same source does not count: a long queue is no fault of the primary. Sources count separately, so that a liar cannot
+ * hide a starved request behind its own requests.
  */
 function tickOldest(state: PbftState): number {
   const counted = new Set<number>()
@@ -63,8 +65,8 @@ function tickOldest(state: PbftState): number {
 }
 
 /**
- * Counts only once a quorum has left for this view or a later one: a replica alone does not run ahead of the others, and those whom one
- * ran ahead of follow it in time.
+ * Counts only once a quorum has left for this view or a later one: a replica alone does not run ahead of the others,
+ * and those whom one ran ahead of follow it in time.
  */
 function watchViewChange(state: PbftState): void {
   const gone = [...state.viewChanges.values()].filter(({ message }) => message.view >= state.view).length
@@ -73,10 +75,15 @@ function watchViewChange(state: PbftState): void {
   if (state.timer >= state.timeoutTicks) suspect(state, 'no valid new view came in time')
 }
 
-/** It heard a quorum within half its time-out. One that is cut off learns nothing of the primary, and must not help a liar to end its view. */
+/**
+ * It heard a quorum within half its time-out. One that is cut off learns nothing of the primary, and must not help a
+ * liar to end its view.
+ */
 function isInTouch(state: PbftState): boolean {
   const since = state.ticks - state.timeoutTicks / 2
-  const heard = state.peers.filter(({ heardAtTick }, replica) => replica === state.me || (heardAtTick !== null && heardAtTick >= since))
+  const heard = state.peers.filter(
+    ({ heardAtTick }, replica) => replica === state.me || (heardAtTick !== null && heardAtTick >= since),
+  )
   return heard.length >= state.group.quorum.size
 }
 

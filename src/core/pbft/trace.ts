@@ -4,8 +4,19 @@ import type { StatementKind } from './types'
 
 export type TraceEntry =
   /** This replica signed it, and what it rests on is durable. */
-  | { readonly kind: 'said'; readonly statement: StatementKind; readonly view: number; readonly sequence: number; readonly digest: string }
-  | { readonly kind: 'executed'; readonly sequence: number; readonly digest: string; readonly requests: readonly ExecutedRequest[] }
+  | {
+      readonly kind: 'said'
+      readonly statement: StatementKind
+      readonly view: number
+      readonly sequence: number
+      readonly digest: string
+    }
+  | {
+      readonly kind: 'executed'
+      readonly sequence: number
+      readonly digest: string
+      readonly requests: readonly ExecutedRequest[]
+    }
   /** Before it is committed; `view` is the one in which it is prepared here. */
   | { readonly kind: 'executed-tentatively'; readonly view: number; readonly sequence: number; readonly digest: string }
   /** It told others that it holds the state of a checkpoint. */
@@ -14,27 +25,30 @@ export type TraceEntry =
   | { readonly kind: 'left'; readonly view: number }
   /** `signers` of prepares, the primary not among them, or of commits. */
   | {
-    readonly kind: 'prepared' | 'committed'
-    readonly view: number
-    readonly primary: string
-    readonly sequence: number
-    readonly digest: string
-    readonly signers: readonly string[]
-  }
+      readonly kind: 'prepared' | 'committed'
+      readonly view: number
+      readonly primary: string
+      readonly sequence: number
+      readonly digest: string
+      readonly signers: readonly string[]
+    }
   /** As its primary it told others what the view begins with. */
   | { readonly kind: 'opened'; readonly view: number }
   | { readonly kind: 'proposed'; readonly view: number; readonly sequence: number; readonly digest: string }
   | { readonly kind: 'stable'; readonly sequence: number; readonly digest: string }
   /** The state of a checkpoint that it computed, or took from another replica. */
   | { readonly kind: 'checkpointed' | 'installed'; readonly sequence: number; readonly digest: string }
-  /** This replica entered a view: who sent the view changes, every prepared certificate among them, and the view of the one that was chosen for each place. */
+  /**
+   * This replica entered a view: who sent the view changes, every prepared certificate among them, and the view of the
+   * one that was chosen for each place.
+   */
   | {
-    readonly kind: 'entered'
-    readonly view: number
-    readonly senders: readonly string[]
-    readonly given: readonly CertifiedPlace[]
-    readonly chosen: readonly CertifiedPlace[]
-  }
+      readonly kind: 'entered'
+      readonly view: number
+      readonly senders: readonly string[]
+      readonly given: readonly CertifiedPlace[]
+      readonly chosen: readonly CertifiedPlace[]
+    }
 
 export interface CertifiedPlace {
   readonly sequence: number

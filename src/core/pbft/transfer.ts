@@ -1,13 +1,19 @@
 /**
- * State transfer: a replica whose next entry nobody keeps any more takes the state of a checkpoint. f + 1 signed checkpoints are proof enough
- * of a state (a correct replica is among them); the watermark moves only with a quorum.
+ * State transfer: a replica whose next entry nobody keeps any more takes the state of a checkpoint. f + 1 signed
+ * checkpoints are proof enough of a state (a correct replica is among them); the watermark moves only with a quorum.
  */
 import { toHex } from '../base'
 import type { SnapshotHead } from '../machine'
 import { advanceStable, announceCheckpoint, certificateOf, isStable } from './checkpoints'
 import { advanceCommitted, settleCovered } from './execution'
 import { isSame } from './group'
-import { CHUNKS_OUTSTANDING_MAX, TRANSFER_DOUBLINGS_MAX, TRANSFER_HEARTBEATS_MAX, TRANSFER_STALL_DOUBLINGS_MAX, TRANSFER_STALL_HEARTBEATS } from './limits'
+import {
+  CHUNKS_OUTSTANDING_MAX,
+  TRANSFER_DOUBLINGS_MAX,
+  TRANSFER_HEARTBEATS_MAX,
+  TRANSFER_STALL_DOUBLINGS_MAX,
+  TRANSFER_STALL_HEARTBEATS,
+} from './limits'
 import { pinSnapshot, renewPin } from './pins'
 import { RequestWindow } from './request-window'
 import { decodeSnapshotMeta, encodeSnapshotMeta, type SnapshotMeta } from './snapshot-meta'
@@ -28,7 +34,14 @@ export function offerSnapshot(state: PbftState, to: number, from: number): void 
   if (certificate === null) return
   const stable = state.stable.sequence === 0 ? null : state.stable
   const { index, stateBytes, stateHash, chunks } = head
-  const offer: Offer = { kind: 'offer', index, meta: encodeSnapshotMeta({ ...meta, certificate, stable }), stateBytes, stateHash, chunks }
+  const offer: Offer = {
+    kind: 'offer',
+    index,
+    meta: encodeSnapshotMeta({ ...meta, certificate, stable }),
+    stateBytes,
+    stateHash,
+    chunks,
+  }
   pinSnapshot(state, to, head, offer)
   state.sendTo(to, offer)
 }
@@ -39,19 +52,38 @@ export function receiveOffer(state: PbftState, sender: number, offer: Offer): vo
   if (state.installing !== null || state.transfer !== null || offer.index <= state.committed) return
   state.offersAwaited.delete(sender)
   const { snapshotBytesMax, snapshotChunkBytes } = state.config.limits
-  if (offer.stateBytes > snapshotBytesMax || offer.chunks < Math.ceil(offer.stateBytes / Math.max(1, 64 * snapshotChunkBytes))) return
+  if (
+    offer.stateBytes > snapshotBytesMax ||
+    offer.chunks < Math.ceil(offer.stateBytes / Math.max(1, 64 * snapshotChunkBytes))
+  )
+    return
   const meta = decodeSnapshotMeta(offer.meta)
   if (meta === null || !isVouchedFor(state, offer, meta)) return
   if (meta.stable !== null && isStable(state, meta.stable)) advanceStable(state, meta.stable)
   const chunks = new Array<Uint8Array | null>(offer.chunks).fill(null)
-  state.transfer = { source: sender, offer, meta, chunks, bytes: 0, received: 0, sinceTick: state.ticks, movedAtTick: state.ticks }
-  for (let chunk = 0; chunk < Math.min(offer.chunks, CHUNKS_OUTSTANDING_MAX); chunk++) askForChunk(state, state.transfer, chunk)
+  state.transfer = {
+    source: sender,
+    offer,
+    meta,
+    chunks,
+    bytes: 0,
+    received: 0,
+    sinceTick: state.ticks,
+    movedAtTick: state.ticks,
+  }
+  for (let chunk = 0; chunk < Math.min(offer.chunks, CHUNKS_OUTSTANDING_MAX); chunk++)
+    askForChunk(state, state.transfer, chunk)
   if (offer.chunks === 0) complete(state, state.transfer)
 }
 
 function isVouchedFor(state: PbftState, offer: Offer, meta: SnapshotMeta): boolean {
   const { certificate } = meta
-  if (certificate?.sequence !== offer.index || meta.sequence !== offer.index || RequestWindow.decode(meta.window) === null) return false
+  if (
+    certificate?.sequence !== offer.index ||
+    meta.sequence !== offer.index ||
+    RequestWindow.decode(meta.window) === null
+  )
+    return false
   if (offer.index % state.checkpointInterval !== 0) return false
   const digest = state.group.checkpointDigest(meta.sequence, meta.stateDigest, meta.window)
   return isSame(digest, certificate.digest) && state.group.isCheckpoint(certificate, state.group.quorum.weakSize)
@@ -115,7 +147,10 @@ function reject(state: PbftState, transfer: Transfer, why: string): void {
   state.transfer = null
 }
 
-/** At every heartbeat: gives up on a source that is silent, after asking once more for what is missing, and on one that takes too long. */
+/**
+ * At every heartbeat: gives up on a source that is silent, after asking once more for what is missing, and on one that
+ * takes too long.
+ */
 export function watchTransfer(state: PbftState): void {
   const { transfer } = state
   if (!transfer) return
@@ -135,11 +170,17 @@ export function watchTransfer(state: PbftState): void {
   for (const chunk of missing) askForChunk(state, transfer, chunk)
 }
 
-/** Its bytes are certified; what its source said of them besides is not what they are. Another source is asked at the next heartbeat. */
+/**
+ * Its bytes are certified; what its source said of them besides is not what they are. Another source is asked at the
+ * next heartbeat.
+ */
 export function installRefused(state: PbftState, head: SnapshotHead): void {
   if (state.installing !== head.index) return
   state.installing = null
-  state.misbehaviour(state.installSource, `The hash that it sent with the state of sequence number ${head.index} is another state's.`)
+  state.misbehaviour(
+    state.installSource,
+    `The hash that it sent with the state of sequence number ${head.index} is another state's.`,
+  )
 }
 
 /** The snapshot is durable here and the state restored. */

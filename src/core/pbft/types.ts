@@ -1,7 +1,13 @@
-/** The messages of PBFT (Castro and Liskov, OSDI 1999, section 4; TOCS 2002, section 5) and the certificates made of them. */
+/**
+ * The messages of PBFT (Castro and Liskov, OSDI 1999, section 4; TOCS 2002, section 5) and the certificates made of
+ * them.
+ */
 import type { Signer } from '../machine'
 
-/** One place in a batch: a client's command, a mark that reads wait for, or a command that is asked for again after it was executed. */
+/**
+ * One place in a batch: a client's command, a mark that reads wait for, or a command that is asked for again after it
+ * was executed.
+ */
 export type ItemKind = 'command' | 'marker' | 'repeat'
 
 export interface Item {
@@ -27,7 +33,9 @@ export interface Statement {
   readonly digest: Uint8Array
 }
 
-/** Proof that the state after `sequence` has `digest`: a quorum of signed checkpoints, or f + 1 for a state transfer. */
+/**
+ * Proof that the state after `sequence` has `digest`: a quorum of signed checkpoints, or f + 1 for a state transfer.
+ */
 export interface CheckpointCertificate {
   readonly sequence: number
   readonly digest: Uint8Array
@@ -85,7 +93,9 @@ export interface Checkpoint {
   readonly signature: Uint8Array
 }
 
-/** Requests passed on to the primary, or to all when the primary does not order them. `items` is encoded like a batch. */
+/**
+ * Requests passed on to the primary, or to all when the primary does not order them. `items` is encoded like a batch.
+ */
 export interface Request {
   readonly kind: 'request'
   readonly items: Uint8Array
@@ -99,8 +109,8 @@ export interface ViewChange {
   /** In rising order of sequence, at most one each. */
   readonly prepared: readonly PreparedCertificate[]
   /**
-   * Proof that the view before was given up: suspicions of f + 1 replicas, or of its primary alone. Whoever sees it follows. Empty where the
-   * view changes of others were the reason, and in frames of earlier versions.
+   * Proof that the view before was given up: suspicions of f + 1 replicas, or of its primary alone. Whoever sees it
+   * follows. Empty where the view changes of others were the reason, and in frames of earlier versions.
    */
   readonly grounds: readonly SignatureOf[]
 }
@@ -212,8 +222,28 @@ export interface Evidence {
   readonly other: Proposal
 }
 
-export type Message = PrePrepare | Prepare | Commit | Checkpoint | Request | ViewChange | NewView | Status | Fetch | Entries | Stable | Offer
-  | FetchChunk | Chunk | FetchBatch | Batch | Evidence | Suspicion | PassedOn | AskView | TellView
+export type Message =
+  | PrePrepare
+  | Prepare
+  | Commit
+  | Checkpoint
+  | Request
+  | ViewChange
+  | NewView
+  | Status
+  | Fetch
+  | Entries
+  | Stable
+  | Offer
+  | FetchChunk
+  | Chunk
+  | FetchBatch
+  | Batch
+  | Evidence
+  | Suspicion
+  | PassedOn
+  | AskView
+  | TellView
 export type MessageKind = Message['kind']
 
 /** A frame that decoded. Nothing is known of its truth before `signature` was verified over `signed`. */
@@ -226,27 +256,32 @@ export interface SignedMessage {
 
 export interface PbftOptions {
   readonly signer: Signer
-  /** Sequence numbers between checkpoints (K). Default: the largest power of two up to 64 that keeps a new-view within NEW_VIEW_BYTES_MAX. */
+  /**
+   * Sequence numbers between checkpoints (K). Default: the largest power of two up to 64 that keeps a new-view within
+   * NEW_VIEW_BYTES_MAX.
+   */
   readonly checkpointInterval?: number
   /** Sequence numbers from the low to the high watermark (L). Default: twice the checkpoint interval. */
   readonly windowSize?: number
   /** Batches under way at once at the primary; more requests wait and share the next batch. */
   readonly pipelineMax?: number
   /**
-   * Execute a batch that is prepared and not yet committed, and say so to its clients, who then need a quorum of equal answers of one view
-   * (section 5.1.2). Every replica may choose for itself. Default: no.
+   * Execute a batch that is prepared and not yet committed, and say so to its clients, who then need a quorum of equal
+   * answers of one view (section 5.1.2). Every replica may choose for itself. Default: no.
    */
   readonly tentative?: boolean
   /**
-   * True if a client made this command: where client signatures are checked. Must give the same answer on every replica at every time.
-   * Default: every command is taken on the word of the replica that passes it on.
+   * True if a client made this command: where client signatures are checked. Must give the same answer on every replica
+   * at every time. Default: every command is taken on the word of the replica that passes it on.
    */
   readonly authenticate?: (command: Uint8Array) => boolean
   /**
-   * This replica has run before and lost its log: where it finds none, it comes back as refill.ts says. Default: it is new, and an empty log is
-   * all that it ever said.
+   * This replica has run before and lost its log: where it finds none, it comes back as refill.ts says. Default: it is
+   * new, and an empty log is all that it ever said.
    */
   readonly isRefill?: boolean
-  /** Someone checks the protocol as it runs: what this replica did is kept for it. Default: where bugs can be planted. */
+  /**
+   * Someone checks the protocol as it runs: what this replica did is kept for it. Default: where bugs can be planted.
+   */
   readonly isWatched?: boolean
 }

@@ -17,7 +17,13 @@ export function countOwnViewChange(state: PbftState, frame: Uint8Array, view: nu
   maybeSendNewView(state)
 }
 
-export function receiveViewChange(state: PbftState, sender: number, message: ViewChange, frame: Uint8Array, isSigned: () => boolean): void {
+export function receiveViewChange(
+  state: PbftState,
+  sender: number,
+  message: ViewChange,
+  frame: Uint8Array,
+  isSigned: () => boolean,
+): void {
   const isOver = message.view < state.view || (message.view === state.view && state.phase === 'active')
   const known = state.viewChanges.get(sender)
   if (isOver || (known && known.message.view >= message.view)) return
@@ -28,13 +34,17 @@ export function receiveViewChange(state: PbftState, sender: number, message: Vie
 }
 
 /**
- * f + 1 replicas in later views hold a correct one among them: its word is enough, before the timer here (section 4.5.2). One is enough
- * that shows why it left: nobody who had to leave stays alone.
+ * f + 1 replicas in later views hold a correct one among them: its word is enough, before the timer here (section
+ * 4.5.2). One is enough that shows why it left: nobody who had to leave stays alone.
  */
 function joinViewChange(state: PbftState, message: ViewChange): void {
-  const later = [...state.viewChanges.values()].map((each) => each.message.view).filter((view) => view > state.view).sort((one, other) => other - one)
+  const later = [...state.viewChanges.values()]
+    .map((each) => each.message.view)
+    .filter((view) => view > state.view)
+    .sort((one, other) => other - one)
   const target = later[state.group.quorum.weakSize - 1]
   if (target !== undefined) return startViewChange(state, target, 'f + 1 replicas left the view', [])
   const { view, grounds } = message
-  if (view > state.view && isGivenUp(state, view - 1, grounds)) startViewChange(state, view, 'the view was given up', grounds)
+  if (view > state.view && isGivenUp(state, view - 1, grounds))
+    startViewChange(state, view, 'the view was given up', grounds)
 }

@@ -1,4 +1,7 @@
-/** Entering a view (OSDI 1999, section 4.4): what a quorum of view changes makes of every sequence number, computed by each replica. */
+/**
+ * Entering a view (OSDI 1999, section 4.4): what a quorum of view changes makes of every sequence number, computed by
+ * each replica.
+ */
 import { EMPTY_BATCH } from './batch'
 import { advanceStable, isStable } from './checkpoints'
 import { decodeFrame } from './codec'
@@ -9,7 +12,15 @@ import type { PbftState } from './state'
 import { roleOf } from './suspicions'
 import { undoTentative } from './tentative'
 import type { CertifiedPlace } from './trace'
-import type { CheckpointCertificate, NewView, PassedOn, PreparedCertificate, Proposal, SignedMessage, ViewChange } from './types'
+import type {
+  CheckpointCertificate,
+  NewView,
+  PassedOn,
+  PreparedCertificate,
+  Proposal,
+  SignedMessage,
+  ViewChange,
+} from './types'
 
 /** What a new view begins with. */
 export interface NewViewPlan {
@@ -47,15 +58,21 @@ export function planNewView(group: Group, viewChanges: readonly ViewChange[]): N
 
 /** The last sequence number that a view took over from those before. */
 export function beginningOf(group: Group, { viewChanges }: NewView): number {
-  const plan = planNewView(group, viewChanges.flatMap((frame) => {
-    const message = decodeFrame(frame)?.message
-    return message?.kind === 'view-change' ? [message] : []
-  }))
+  const plan = planNewView(
+    group,
+    viewChanges.flatMap((frame) => {
+      const message = decodeFrame(frame)?.message
+      return message?.kind === 'view-change' ? [message] : []
+    }),
+  )
   return (plan.stable?.sequence ?? 0) + plan.digests.length
 }
 
 const viewChangesFor = (state: PbftState, view: number): number[] =>
-  [...state.viewChanges].filter(([, { message }]) => message.view === view).map(([sender]) => sender).sort((one, other) => one - other)
+  [...state.viewChanges]
+    .filter(([, { message }]) => message.view === view)
+    .map(([sender]) => sender)
+    .sort((one, other) => one - other)
 
 /** The primary of the new view opens it with a quorum of view changes, its own among them. */
 export function maybeSendNewView(state: PbftState): void {
@@ -64,20 +81,34 @@ export function maybeSendNewView(state: PbftState): void {
   if (senders.length < state.group.quorum.size || !senders.includes(state.me)) return
   const chosen = [state.me, ...senders.filter((sender) => sender !== state.me)].slice(0, state.group.quorum.size)
   const used = chosen.map((sender) => state.viewChanges.get(sender))
-  const plan = planNewView(state.group, used.flatMap((each) => (each ? [each.message] : [])))
+  const plan = planNewView(
+    state.group,
+    used.flatMap((each) => (each ? [each.message] : [])),
+  )
   const { view } = state
   const low = plan.stable?.sequence ?? 0
   const proposals = plan.digests.map((digest, i): Proposal => {
     const about = { view, sequence: low + 1 + i, digest }
     return { ...about, signature: state.statement('pre-prepare', about).signature }
   })
-  const message: NewView = { kind: 'new-view', view, viewChanges: used.flatMap((each) => (each ? [each.frame] : [])), proposals }
+  const message: NewView = {
+    kind: 'new-view',
+    view,
+    viewChanges: used.flatMap((each) => (each ? [each.frame] : [])),
+    proposals,
+  }
   const frame = state.frame(message)
   // Durable first: a primary that comes back from a crash must not open the view with another content.
   state.broadcastFrame('new-view', frame, 'durable')
   enterView(state, message, frame, plan)
   state.ownWhenDurable({ kind: 'new-view', view, sequence: 0, digest: state.stable.digest, signature: frame })
-  noteEntry(state, view, chosen, used.flatMap((each) => (each ? [each.message] : [])), plan)
+  noteEntry(
+    state,
+    view,
+    chosen,
+    used.flatMap((each) => (each ? [each.message] : [])),
+    plan,
+  )
 }
 
 /** This primary's own, once it is durable. */
@@ -95,9 +126,21 @@ export function noteOpened(state: PbftState, frame: Uint8Array): void {
   for (const proposal of message.proposals) state.noteSaid('pre-prepare', proposal)
 }
 
-export function receiveNewView(state: PbftState, sender: number, message: NewView, frame: Uint8Array, isSigned: () => boolean): void {
+export function receiveNewView(
+  state: PbftState,
+  sender: number,
+  message: NewView,
+  frame: Uint8Array,
+  isSigned: () => boolean,
+): void {
   const { view } = message
-  if (view < state.view || view === 0 || (view === state.view && state.phase === 'active') || sender !== state.group.primaryOf(view)) return
+  if (
+    view < state.view ||
+    view === 0 ||
+    (view === state.view && state.phase === 'active') ||
+    sender !== state.group.primaryOf(view)
+  )
+    return
   if (!isSigned()) return
   const plan = checkedPlan(state, message)
   if (plan !== null) enterView(state, message, frame, plan)
@@ -106,10 +149,14 @@ export function receiveNewView(state: PbftState, sender: number, message: NewVie
 /** The primary's signature is in it: whoever has it may give it to one that the primary leaves out. */
 export function receivePassedOn(state: PbftState, { frame }: PassedOn): void {
   const found = decodeFrame(frame)
-  if (found?.message.kind === 'new-view') receiveNewView(state, found.sender, found.message, frame, () => state.group.isSigned(found))
+  if (found?.message.kind === 'new-view')
+    receiveNewView(state, found.sender, found.message, frame, () => state.group.isSigned(found))
 }
 
-/** The plan that follows from the view changes inside; null where the new-view does not follow it, or one of them does not hold. */
+/**
+ * The plan that follows from the view changes inside; null where the new-view does not follow it, or one of them does
+ * not hold.
+ */
 function checkedPlan(state: PbftState, message: NewView): NewViewPlan | null {
   const inside: ViewChange[] = []
   const senders = new Set<number>()
@@ -123,20 +170,42 @@ function checkedPlan(state: PbftState, message: NewView): NewViewPlan | null {
   if (senders.size < state.group.quorum.size) return null
   const plan = planNewView(state.group, inside)
   const low = plan.stable?.sequence ?? 0
-  const isFollowed = plan.digests.length === message.proposals.length && plan.digests.every((digest, i) => {
-    const proposal = message.proposals[i]
-    return proposal?.view === message.view && proposal.sequence === low + 1 + i && isSame(proposal.digest, digest) && state.group.isProposal(proposal)
-  })
+  const isFollowed =
+    plan.digests.length === message.proposals.length &&
+    plan.digests.every((digest, i) => {
+      const proposal = message.proposals[i]
+      return (
+        proposal?.view === message.view &&
+        proposal.sequence === low + 1 + i &&
+        isSame(proposal.digest, digest) &&
+        state.group.isProposal(proposal)
+      )
+    })
   if (!isFollowed) return null
   noteEntry(state, message.view, [...senders], inside, plan)
   return plan
 }
 
-function noteEntry(state: PbftState, view: number, senders: readonly number[], viewChanges: readonly ViewChange[], plan: NewViewPlan): void {
+function noteEntry(
+  state: PbftState,
+  view: number,
+  senders: readonly number[],
+  viewChanges: readonly ViewChange[],
+  plan: NewViewPlan,
+): void {
   if (!state.isWatched) return
-  const place = (certificate: PreparedCertificate): CertifiedPlace => ({ sequence: certificate.sequence, view: certificate.view })
+  const place = (certificate: PreparedCertificate): CertifiedPlace => ({
+    sequence: certificate.sequence,
+    view: certificate.view,
+  })
   const given = viewChanges.flatMap(({ prepared }) => prepared.map(place))
-  state.note({ kind: 'entered', view, senders: senders.map((sender) => state.group.idOf(sender)), given, chosen: plan.chosen.map(place) })
+  state.note({
+    kind: 'entered',
+    view,
+    senders: senders.map((sender) => state.group.idOf(sender)),
+    given,
+    chosen: plan.chosen.map(place),
+  })
 }
 
 /** Every certificate in it holds, and lies between the watermarks that it states. */
@@ -147,14 +216,16 @@ export function isValidViewChange(state: PbftState, message: ViewChange): boolea
   const low = stable?.sequence ?? 0
   let last = low
   for (const certificate of prepared) {
-    if (certificate.sequence <= last || certificate.sequence > low + state.windowSize || certificate.view >= view) return false
+    if (certificate.sequence <= last || certificate.sequence > low + state.windowSize || certificate.view >= view)
+      return false
     last = certificate.sequence
   }
   return prepared.every((certificate) => isKnown(state, certificate) || state.group.isPrepared(certificate))
 }
 
 /** This replica's own certificate needs no second look: the same object went into its own view change. */
-const isKnown = (state: PbftState, certificate: PreparedCertificate): boolean => state.slots.get(certificate.sequence)?.prepared === certificate
+const isKnown = (state: PbftState, certificate: PreparedCertificate): boolean =>
+  state.slots.get(certificate.sequence)?.prepared === certificate
 
 function isKnownOrValid(state: PbftState, found: SignedMessage, message: ViewChange, bytes: Uint8Array): boolean {
   const known = state.viewChanges.get(found.sender)
@@ -171,7 +242,8 @@ function enterView(state: PbftState, message: NewView, frame: Uint8Array, { stab
   state.out.record(newViewRecord(frame), 'view')
   if (isLater) state.out.events.push({ kind: 'term-changed', term: message.view })
   const role = roleOf(state)
-  if (role !== oldRole) state.out.events.push({ kind: 'role-changed', role, term: message.view, why: 'a new view began' })
+  if (role !== oldRole)
+    state.out.events.push({ kind: 'role-changed', role, term: message.view, why: 'a new view began' })
   state.out.events.push({ kind: 'leader-changed', leaderId: state.group.idOf(state.primary), term: message.view })
   for (const { sequence } of message.proposals) {
     const slot = state.slots.get(sequence)
@@ -190,7 +262,8 @@ export function beginView(state: PbftState, message: NewView, frame: Uint8Array)
   state.isNewViewDurable = false
   state.ownViewChange = null
   for (const slot of state.slots.values()) slot.beginView()
-  for (const [sender, each] of state.viewChanges) if (each.message.view <= message.view) state.viewChanges.delete(sender)
+  for (const [sender, each] of state.viewChanges)
+    if (each.message.view <= message.view) state.viewChanges.delete(sender)
   for (const [sender, each] of state.suspicions) if (each.view < message.view) state.suspicions.delete(sender)
   state.highest = state.executed
   state.lastProposed = Math.max(state.stable.sequence, state.executed, message.proposals.at(-1)?.sequence ?? 0)

@@ -25,10 +25,14 @@ function draw(random: Random): Drawn {
   const incoming = random.integer(0, ALL)
   if (random.next() < 0.4) return { halves: [incoming], quorum: new MajorityQuorum(named(incoming)) }
   const outgoing = random.integer(0, ALL)
-  return { halves: [incoming, outgoing], quorum: new JointQuorum(new MajorityQuorum(named(incoming)), new MajorityQuorum(named(outgoing))) }
+  return {
+    halves: [incoming, outgoing],
+    quorum: new JointQuorum(new MajorityQuorum(named(incoming)), new MajorityQuorum(named(outgoing))),
+  }
 }
 
-const decides = (halves: readonly number[], mask: number): boolean => halves.every((half) => half === 0 || bits(half & mask) * 2 > bits(half))
+const decides = (halves: readonly number[], mask: number): boolean =>
+  halves.every((half) => half === 0 || bits(half & mask) * 2 > bits(half))
 
 /** Won if it is won however the open votes fall, lost if it is lost however they do. */
 function voteByTrying(halves: readonly number[], yes: number, no: number): string {
@@ -47,7 +51,13 @@ function voteByTrying(halves: readonly number[], yes: number, no: number): strin
 function committedByTrying(halves: readonly number[], acked: readonly number[]): number {
   if (halves.every((half) => half === 0)) return Number.MAX_SAFE_INTEGER
   for (let index = VALUES; index > 0; index--) {
-    if (decides(halves, acked.reduce((mask, value, i) => (value >= index ? mask | (1 << i) : mask), 0))) return index
+    if (
+      decides(
+        halves,
+        acked.reduce((mask, value, i) => (value >= index ? mask | (1 << i) : mask), 0),
+      )
+    )
+      return index
   }
   return 0
 }
@@ -62,8 +72,12 @@ describe(`${CONFIGURATIONS} random configurations`, () => {
       const acked = IDS.map(() => random.integer(0, VALUES + 1))
       const known = random.integer(0, ALL)
       const committed = quorum.committed((id) => ((known & bitOf(id)) !== 0 ? acked[IDS.indexOf(id)] : undefined))
-      const expected = committedByTrying(halves, acked.map((value, at) => ((known & (1 << at)) !== 0 ? value : 0)))
-      if (committed !== expected) expect({ halves: halves.map(named), acked, committed }).toEqual({ committed: expected })
+      const expected = committedByTrying(
+        halves,
+        acked.map((value, at) => ((known & (1 << at)) !== 0 ? value : 0)),
+      )
+      if (committed !== expected)
+        expect({ halves: halves.map(named), acked, committed }).toEqual({ committed: expected })
 
       const [yes, voted] = [random.integer(0, ALL), random.integer(0, ALL)]
       const vote = quorum.vote((id) => ((voted & bitOf(id)) === 0 ? undefined : (yes & bitOf(id)) !== 0))
@@ -72,8 +86,11 @@ describe(`${CONFIGURATIONS} random configurations`, () => {
 
       const alive = random.integer(0, ALL)
       const margin = quorum.margin((id) => (alive & bitOf(id)) !== 0)
-      const worst = Math.min(...halves.map((half) => (half === 0 ? Number.MAX_SAFE_INTEGER : marginByTrying(half, alive))))
-      if (margin !== worst) expect({ halves: halves.map(named), alive: named(alive), margin }).toEqual({ margin: worst })
+      const worst = Math.min(
+        ...halves.map((half) => (half === 0 ? Number.MAX_SAFE_INTEGER : marginByTrying(half, alive))),
+      )
+      if (margin !== worst)
+        expect({ halves: halves.map(named), alive: named(alive), margin }).toEqual({ margin: worst })
     }
     expect(joint).toBeGreaterThan(CONFIGURATIONS / 2)
   })
@@ -83,7 +100,9 @@ it('a voter is named once', () => {
   expect(() => new MajorityQuorum(['a', 'a'])).toThrow('a voter is named once')
 })
 
-/** How many of those alive may go, one after the other, until the rest decides nothing; negative where it does not now. */
+/**
+ * How many of those alive may go, one after the other, until the rest decides nothing; negative where it does not now.
+ */
 function marginByTrying(half: number, alive: number): number {
   let there = bits(half & alive)
   let margin = -1

@@ -9,8 +9,8 @@ export interface Quorum {
   readonly voters: readonly string[]
   has(id: string): boolean
   /**
-   * The largest number that a quorum has acknowledged; a voter that `acked` does not know counts as 0. Number.MAX_SAFE_INTEGER where
-   * there are no voters, so that an empty half of a joint configuration decides nothing.
+   * The largest number that a quorum has acknowledged; a voter that `acked` does not know counts as 0.
+   * Number.MAX_SAFE_INTEGER where there are no voters, so that an empty half of a joint configuration decides nothing.
    */
   committed(acked: (id: string) => number | undefined): number
   /** How a vote stands in which true is yes, false is no and undefined is not voted yet. */

@@ -21,11 +21,18 @@ function drawMembers(random: Random): readonly Member[] {
   }
 }
 
-const setTo = ({ id, address, kind }: Member): MemberChange => ({ kind: 'set', id, address, member: kind, promote: false })
+const setTo = ({ id, address, kind }: Member): MemberChange => ({
+  kind: 'set',
+  id,
+  address,
+  member: kind,
+  promote: false,
+})
 
 /** In an order in which each step alone is allowed: witnesses go first and come last. */
 function changesBetween(before: readonly Member[], after: readonly Member[]): MemberChange[] {
-  const find = (members: readonly Member[], id: string): Member | undefined => members.find((member) => member.id === id)
+  const find = (members: readonly Member[], id: string): Member | undefined =>
+    members.find((member) => member.id === id)
   const coming = after.filter((member) => find(before, member.id)?.kind !== member.kind)
   const going = before.filter((member) => find(after, member.id) === undefined)
   return [
@@ -37,9 +44,14 @@ function changesBetween(before: readonly Member[], after: readonly Member[]): Me
   ]
 }
 
-function planned(configuration: Configuration, changes: readonly MemberChange[], mode: 'auto' | 'joint' | 'single'): Configuration {
+function planned(
+  configuration: Configuration,
+  changes: readonly MemberChange[],
+  mode: 'auto' | 'joint' | 'single',
+): Configuration {
   const next = planChange(configuration, changes, mode)
-  if ('kind' in next) throw new Error(`${mode}: ${next.message} ${JSON.stringify(changes)} on ${JSON.stringify(configuration.members)}`)
+  if ('kind' in next)
+    throw new Error(`${mode}: ${next.message} ${JSON.stringify(changes)} on ${JSON.stringify(configuration.members)}`)
   return next
 }
 
@@ -50,7 +62,9 @@ function quorums(configuration: Configuration): Uint8Array {
   let table = tables.get(key)
   if (table === undefined) {
     const quorum = quorumOf(configuration)
-    table = Uint8Array.from({ length: ALL }, (_, mask) => (quorum.vote((id) => (mask & (1 << IDS.indexOf(id))) !== 0) === 'won' ? 1 : 0))
+    table = Uint8Array.from({ length: ALL }, (_, mask) =>
+      quorum.vote((id) => (mask & (1 << IDS.indexOf(id))) !== 0) === 'won' ? 1 : 0,
+    )
     tables.set(key, table)
   }
   return table
@@ -66,7 +80,7 @@ function alwaysMeet(one: Configuration, other: Configuration): boolean {
 /** Every quorum has a member with data. */
 function alwaysHoldsData(configuration: Configuration): boolean {
   const keepers = IDS.slice(0, 5).reduce((mask, id) => mask | (1 << IDS.indexOf(id)), 0)
-  return quorums(configuration)[ALL - 1 & ~keepers] === 0
+  return quorums(configuration)[(ALL - 1) & ~keepers] === 0
 }
 
 describe(`${CHANGES} random changes of members`, () => {
@@ -83,15 +97,18 @@ describe(`${CHANGES} random changes of members`, () => {
       let single = start
       for (const change of changes) {
         const next = planned(single, [change], 'single')
-        if (!alwaysMeet(single, next)) throw new Error(`disjoint quorums from ${JSON.stringify(single)} to ${JSON.stringify(next)}`)
+        if (!alwaysMeet(single, next))
+          throw new Error(`disjoint quorums from ${JSON.stringify(single)} to ${JSON.stringify(next)}`)
         if (!alwaysHoldsData(next)) throw new Error(`a quorum without data in ${JSON.stringify(next)}`)
         single = next
         steps++
       }
       for (const [at, configuration] of path.entries()) {
         const next = path[at + 1]
-        if (next && !alwaysMeet(configuration, next)) throw new Error(`disjoint quorums from ${JSON.stringify(configuration)} to ${JSON.stringify(next)}`)
-        if (!alwaysHoldsData(configuration)) throw new Error(`a quorum without data in ${JSON.stringify(configuration)}`)
+        if (next && !alwaysMeet(configuration, next))
+          throw new Error(`disjoint quorums from ${JSON.stringify(configuration)} to ${JSON.stringify(next)}`)
+        if (!alwaysHoldsData(configuration))
+          throw new Error(`a quorum without data in ${JSON.stringify(configuration)}`)
       }
       const kinds = ({ members }: Configuration): string => members.map(({ id, kind }) => `${id} ${kind}`).join()
       if (kinds(single) !== kinds(leaveJoint(joint))) expect(kinds(single)).toBe(kinds(leaveJoint(joint)))
@@ -101,18 +118,36 @@ describe(`${CHANGES} random changes of members`, () => {
 
   it('by single steps that change two voters at once would let quorums miss each other, which is why they are refused', () => {
     const of = (ids: string): Configuration => ({
-      members: [...ids].map((id) => ({ id, name: id, address: '', kind: 'voter', promote: false })), outgoing: null, isForced: false,
+      members: [...ids].map((id) => ({ id, name: id, address: '', kind: 'voter', promote: false })),
+      outgoing: null,
+      isForced: false,
     })
     expect(alwaysMeet(of('abc'), of('abcde'))).toBe(false)
-    expect(planChange(of('abc'), [...'de'].map((id) => ({ kind: 'set', id, address: '', member: 'voter', promote: false })), 'single')).toMatchObject({ code: 'not-supported' })
-    expect(planned(of('abc'), [...'de'].map((id) => ({ kind: 'set', id, address: '', member: 'voter', promote: false })), 'auto').outgoing).not.toBeNull()
+    expect(
+      planChange(
+        of('abc'),
+        [...'de'].map((id) => ({ kind: 'set', id, address: '', member: 'voter', promote: false })),
+        'single',
+      ),
+    ).toMatchObject({ code: 'not-supported' })
+    expect(
+      planned(
+        of('abc'),
+        [...'de'].map((id) => ({ kind: 'set', id, address: '', member: 'voter', promote: false })),
+        'auto',
+      ).outgoing,
+    ).not.toBeNull()
   })
 
   it('are read back from bytes as they were written, and from no other bytes', () => {
     const random = seededRandom(3)
     for (let i = 0; i < 2000; i++) {
       const members = drawMembers(random)
-      const given: Configuration = { members, outgoing: random.next() < 0.5 ? drawMembers(random) : null, isForced: random.next() < 0.2 }
+      const given: Configuration = {
+        members,
+        outgoing: random.next() < 0.5 ? drawMembers(random) : null,
+        isForced: random.next() < 0.2,
+      }
       const bytes = encodeConfiguration(given)
       expect(decodeConfiguration(bytes)).toEqual(given)
       expect(decodeConfiguration(bytes.subarray(0, random.integer(0, bytes.length)))).toBeNull()

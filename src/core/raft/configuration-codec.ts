@@ -1,4 +1,6 @@
-/** Binary form of a configuration, in entries of the log and in what a snapshot says of the protocol. Decoding is total. */
+/**
+ * Binary form of a configuration, in entries of the log and in what a snapshot says of the protocol. Decoding is total.
+ */
 import { ByteReader, ByteWriter, readWhole } from '../base'
 import type { MemberKind } from '../machine'
 import { sorted, type Configuration, type Member } from './configuration'
@@ -15,7 +17,13 @@ const PROMOTE = 8
 export function encodeConfiguration({ members, outgoing, isForced }: Configuration): Uint8Array {
   const writer = new ByteWriter().byte((outgoing === null ? 0 : JOINT) | (isForced ? FORCED : 0))
   for (const half of outgoing === null ? [members] : [members, outgoing]) {
-    writer.list(half, ({ id, name, address, kind, promote }) => writer.byte(KINDS.indexOf(kind) | (promote ? PROMOTE : 0)).text(id).text(name).text(address))
+    writer.list(half, ({ id, name, address, kind, promote }) =>
+      writer
+        .byte(KINDS.indexOf(kind) | (promote ? PROMOTE : 0))
+        .text(id)
+        .text(name)
+        .text(address),
+    )
   }
   return writer.bytes
 }
@@ -48,15 +56,18 @@ function readMembers(reader: ByteReader): Member[] | null {
 
 /** What a snapshot at `index` says of the protocol: the term of its last entry and the configuration as of there. */
 export const encodeSnapshotMeta = ({ term, configuration }: Pick<LogBase, 'term' | 'configuration'>): Uint8Array =>
-  new ByteWriter().varint(term).raw(encodeConfiguration({ ...configuration, members: sorted(configuration.members) })).bytes
+  new ByteWriter().varint(term).raw(encodeConfiguration({ ...configuration, members: sorted(configuration.members) }))
+    .bytes
 
-export const decodeSnapshotMeta = (index: number, meta: Uint8Array): LogBase | null => readWhole(meta, (reader) => {
-  const term = reader.varint()
-  const configuration = readConfiguration(reader)
-  return configuration !== null && term > 0 && index > 0 ? { index, term, configuration } : null
-})
+export const decodeSnapshotMeta = (index: number, meta: Uint8Array): LogBase | null =>
+  readWhole(meta, (reader) => {
+    const term = reader.varint()
+    const configuration = readConfiguration(reader)
+    return configuration !== null && term > 0 && index > 0 ? { index, term, configuration } : null
+  })
 
-export const encodeLogBase = (base: LogBase): Uint8Array => new ByteWriter().varint(base.index).raw(encodeSnapshotMeta(base)).bytes
+export const encodeLogBase = (base: LogBase): Uint8Array =>
+  new ByteWriter().varint(base.index).raw(encodeSnapshotMeta(base)).bytes
 
 export function decodeLogBase(payload: Uint8Array): LogBase | null {
   const reader = new ByteReader(payload)

@@ -1,4 +1,7 @@
-/** The configurations that the log holds, by index: the newest is in force, the older ones for the case that it is truncated. */
+/**
+ * The configurations that the log holds, by index: the newest is in force, the older ones for the case that it is
+ * truncated.
+ */
 import { assert } from '../base'
 import type { Configuration } from './configuration'
 

@@ -1,12 +1,21 @@
 /** This member's own word on its group. */
-import { unknown, type GroupObservation, type LogObservation, type MemberClaim, type PeerObservation, type Position, type Role } from '../observation'
+import {
+  unknown,
+  type GroupObservation,
+  type LogObservation,
+  type MemberClaim,
+  type PeerObservation,
+  type Position,
+  type Role,
+} from '../observation'
 import { toClaims, votersOf, type Configuration } from './configuration'
 import type { Progress } from './progress'
 import type { RaftState } from './state'
 
-const ROLES = { 'leader': 'leader', 'follower': 'follower', 'candidate': 'candidate', 'pre-candidate': 'candidate' } as const
+const ROLES = { leader: 'leader', follower: 'follower', candidate: 'candidate', 'pre-candidate': 'candidate' } as const
 
-export const publicRole = (state: Pick<RaftState, 'role'>): Role & ('leader' | 'follower' | 'candidate') => ROLES[state.role]
+export const publicRole = (state: Pick<RaftState, 'role'>): Role & ('leader' | 'follower' | 'candidate') =>
+  ROLES[state.role]
 
 /** A follower that may not lead is called by what it is. */
 function observedRole(state: RaftState): Role {
@@ -19,9 +28,13 @@ export function describe(state: RaftState): GroupObservation {
   const isLeader = state.role === 'leader'
   const lackedBy = state.contradicted?.committed === log.committed ? state.contradicted.by : null
   const observed: LogObservation = {
-    firstAvailable: position(state, log.firstIndex), last: position(state, log.lastIndex), persisted: position(state, log.persisted),
-    committed: position(state, log.committed), applied: position(state, log.applied),
-    // Leader Completeness (section 5.4). Entries of earlier terms only were in the log of this term's leader when it was elected, too.
+    firstAvailable: position(state, log.firstIndex),
+    last: position(state, log.lastIndex),
+    persisted: position(state, log.persisted),
+    committed: position(state, log.committed),
+    applied: position(state, log.applied),
+    // Leader Completeness (section 5.4). Entries of earlier terms only were in the log of this term's leader when it
+    // was elected, too.
     keptAfter: BigInt(log.lastTerm < state.term ? state.term - 1 : state.term),
     ...(log.lastTerm === state.term && state.leaderId !== null ? { keptBy: state.leaderId } : {}),
   }
@@ -43,7 +56,11 @@ function observedMembers(configuration: Configuration): readonly MemberClaim[] {
   const claims = toClaims(configuration)
   if (configuration.outgoing === null) return claims
   const [incoming, outgoing] = [new Set(votersOf(configuration.members)), new Set(votersOf(configuration.outgoing))]
-  return claims.map((claim) => (claim.voter && incoming.has(claim.id) !== outgoing.has(claim.id) ? { ...claim, half: incoming.has(claim.id) ? 'incoming' : 'outgoing' } : claim))
+  return claims.map((claim) =>
+    claim.voter && incoming.has(claim.id) !== outgoing.has(claim.id)
+      ? { ...claim, half: incoming.has(claim.id) ? 'incoming' : 'outgoing' }
+      : claim,
+  )
 }
 
 function position(state: RaftState, index: number): Position {
@@ -54,7 +71,9 @@ function describePeer(state: RaftState, progress: Progress): PeerObservation {
   // Until a follower has answered in this reign its place is not known: `match` is then only where the search starts.
   const isMeasured = progress.heardAtTick !== null && (progress.match > 0 || progress.flow === 'replicate')
   const bytes = isMeasured ? state.log.bytesAfter(progress.match) : null
-  const seconds = isMeasured ? state.ages.secondsBehind(progress.match, state.log.lastIndex, state.ticks, state.config.tickMs) : null
+  const seconds = isMeasured
+    ? state.ages.secondsBehind(progress.match, state.log.lastIndex, state.ticks, state.config.tickMs)
+    : null
   return {
     id: progress.id,
     stage: 'flushed',
@@ -63,9 +82,10 @@ function describePeer(state: RaftState, progress: Progress): PeerObservation {
       entries: isMeasured ? BigInt(state.log.lastIndex - progress.match) : unknown('not-measured'),
       bytes: bytes === null ? unknown('not-measured') : BigInt(bytes),
       seconds: seconds === null ? unknown('not-measured') : seconds,
-      silentForMs: progress.heardAtTick === null
-        ? unknown('not-measured')
-        : (state.ticks - progress.heardAtTick) * state.config.tickMs,
+      silentForMs:
+        progress.heardAtTick === null
+          ? unknown('not-measured')
+          : (state.ticks - progress.heardAtTick) * state.config.tickMs,
       basis: 'leader-progress',
     },
     flow: describeFlow(progress),

@@ -2,15 +2,35 @@ import { LEADER_OPTIONS, withDefaults, type OptionValue, type ProtocolDescriptio
 import type { RaftOptions } from './options'
 
 export const RAFT = {
-  title: 'Raft', sizes: [1, 3, 5, 7], mayLie: false, mayShard: true, easyRatePerSecond: 200, members: ['voter', 'learner', 'witness'], epoch: 'raft-term', roles: {}, unsupported: {},
+  title: 'Raft',
+  sizes: [1, 3, 5, 7],
+  mayLie: false,
+  mayShard: true,
+  easyRatePerSecond: 200,
+  members: ['voter', 'learner', 'witness'],
+  epoch: 'raft-term',
+  roles: {},
+  unsupported: {},
   options: {
     ...LEADER_OPTIONS,
-    prefer: { kind: 'members', max: 7, default: [], notation: 'prefer', changes: 'rolling', help: 'Raft: who leads rather than others, the first choice first, for example n2,n1' },
+    prefer: {
+      kind: 'members',
+      max: 7,
+      default: [],
+      notation: 'prefer',
+      changes: 'rolling',
+      help: 'Raft: who leads rather than others, the first choice first, for example n2,n1',
+    },
   },
 } as const satisfies ProtocolDescription
 
 /** The options of an operator as the machine takes them. The first preferred member has the highest priority. */
 export function raftOptionsOf(chosen: Readonly<Partial<Record<string, OptionValue>>>): Partial<RaftOptions> {
   const { reads, forwarding, prefer } = withDefaults(RAFT.options, chosen)
-  return { reads, forwardProposals: forwarding, followerReads: forwarding, priorities: new Map(prefer.map((id, i) => [id, prefer.length - i])) }
+  return {
+    reads,
+    forwardProposals: forwarding,
+    followerReads: forwarding,
+    priorities: new Map(prefer.map((id, i) => [id, prefer.length - i])),
+  }
 }

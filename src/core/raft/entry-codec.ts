@@ -8,5 +8,7 @@ export { writeEntries } from '../log'
 /** Null where the bytes are no entries. Data are views. */
 export function readEntries(reader: ByteReader): Entry[] | null {
   const entries = readRun(reader)
-  return entries?.every(({ kind, data }) => kind !== 'configuration' || decodeConfiguration(data) !== null) ? entries : null
+  return entries?.every(({ kind, data }) => kind !== 'configuration' || decodeConfiguration(data) !== null)
+    ? entries
+    : null
 }

@@ -30,19 +30,33 @@ export function receiveAppend(state: RaftState, from: string, request: AppendReq
     // A refusal promises nothing, so it waits for no disk.
     const hintIndex = log.agreementBound(request.prevIndex, request.prevTerm)
     const hintTerm = log.term(hintIndex) ?? 0
-    state.send(from, { kind: 'append-response', term: state.term, rejected: true, index: request.prevIndex, hintIndex, hintTerm })
+    state.send(from, {
+      kind: 'append-response',
+      term: state.term,
+      rejected: true,
+      index: request.prevIndex,
+      hintIndex,
+      hintTerm,
+    })
   }
 }
 
 /** Says that the log equals the leader's up to `index`, once that is durable. */
 export function acknowledge(state: RaftState, to: string, index: number): void {
-  state.sendDurable(to, { kind: 'append-response', term: state.term, rejected: false, index, hintIndex: 0, hintTerm: 0 })
+  state.sendDurable(to, {
+    kind: 'append-response',
+    term: state.term,
+    rejected: false,
+    index,
+    hintIndex: 0,
+    hintTerm: 0,
+  })
 }
 
 /**
- * Answered at once, not when durable: that this member has seen no later term is true now, and reads and the leader's quorum
- * check should not wait for a slow disk. Only the first answer to a leader that reads by lease waits: it is a promise, and a member that
- * starts again without any term would not know that it has made one.
+ * Answered at once, not when durable: that this member has seen no later term is true now, and reads and the leader's
+ * quorum check should not wait for a slow disk. Only the first answer to a leader that reads by lease waits: it is a
+ * promise, and a member that starts again without any term would not know that it has made one.
  */
 export function receiveHeartbeat(state: RaftState, from: string, request: HeartbeatRequest): void {
   followLeader(state, from)

@@ -32,7 +32,14 @@ export class ForwardedProposals {
   }
 
   /** The leader has put the first `accepted` of the batch from `firstIndex` on. */
-  answered(id: number, firstIndex: number, term: number, accepted: number, placed: PlacedProposal[], refused: RefusedProposal[]): void {
+  answered(
+    id: number,
+    firstIndex: number,
+    term: number,
+    accepted: number,
+    placed: PlacedProposal[],
+    refused: RefusedProposal[],
+  ): void {
     const batch = this.#take(id)
     if (batch === undefined) return
     const { tokens, sentAtTick } = batch

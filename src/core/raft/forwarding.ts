@@ -1,4 +1,7 @@
-/** Proposals that reach a follower and go on to the leader (thesis, section 6.2), where the group is opened with that option. */
+/**
+ * Proposals that reach a follower and go on to the leader (thesis, section 6.2), where the group is opened with that
+ * option.
+ */
 import { ENTRY_OVERHEAD_BYTES } from './log'
 import { propose } from './leader'
 import type { ProposeRequest, ProposeResponse } from './messages'
@@ -12,7 +15,7 @@ export function forward(state: RaftState, commands: readonly Uint8Array[], token
   const { appendBytesMax, inflightBytesMax } = state.config.limits
   if (!state.config.options.forwardProposals || leaderId === null) return { kind: 'not-leader', leaderId }
   if (state.forwarded.bytes >= inflightBytesMax) return { kind: 'busy' }
-  for (let from = 0; from < commands.length; ) {
+  for (let from = 0; from < commands.length;) {
     let to = from
     let bytes = 0
     for (; to < commands.length; to++) {

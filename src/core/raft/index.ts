@@ -6,5 +6,12 @@ export { raftOptionsOf } from './description'
 export { RaftMachine, raftProtocol } from './machine'
 export type { AppendRequest, Message } from './messages'
 export { RAFT_OPTIONS, type RaftOptions } from './options'
-export { decodeEntries, decodeHardState, decodeLogBase, encodeEntries, encodeHardState, RECORD_TYPES } from './record-codec'
+export {
+  decodeEntries,
+  decodeHardState,
+  decodeLogBase,
+  encodeEntries,
+  encodeHardState,
+  RECORD_TYPES,
+} from './record-codec'
 export type { Entry } from './types'

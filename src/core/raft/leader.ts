@@ -30,17 +30,20 @@ export function propose(state: RaftState, commands: readonly Uint8Array[]): Prop
 }
 
 /**
- * How far a witness may be sent the log: as far as it would be committed if all witnesses had it. A witness refuses its vote to every member that is
- * behind it, and cannot lead itself. So it gets an entry only once enough voters with data have it on their disks.
+ * How far a witness may be sent the log: as far as it would be committed if all witnesses had it. A witness refuses its
+ * vote to every member that is behind it, and cannot lead itself. So it gets an entry only once enough voters with data
+ * have it on their disks.
  */
 function indexForWitness({ id: ownId, log, peers, quorum }: RaftState): number {
-  const matchOf = (id: string): number | undefined => (id === ownId || peers.get(id)?.isWitness === true ? log.persisted : peers.get(id)?.match)
+  const matchOf = (id: string): number | undefined =>
+    id === ownId || peers.get(id)?.isWitness === true ? log.persisted : peers.get(id)?.match
   return Math.min(quorum.committed(matchOf), log.persisted)
 }
 
 /** Something is durable now that a witness may be sent. */
 export function hasForWitness(state: RaftState): boolean {
-  for (const progress of state.peers.values()) if (progress.isWitness && !progress.isPaused && progress.next <= indexForWitness(state)) return true
+  for (const progress of state.peers.values())
+    if (progress.isWitness && !progress.isPaused && progress.next <= indexForWitness(state)) return true
   return false
 }
 
@@ -73,7 +76,8 @@ function sendAppend(state: RaftState, progress: Progress, entries: readonly Entr
   state.send(progress.id, { kind: 'append-request', term, prevIndex, prevTerm, commit, entries: sent })
 }
 
-const strip = (entry: Entry): Entry => (entry.kind === 'command' ? { ...entry, kind: 'stripped', data: NO_DATA } : entry)
+const strip = (entry: Entry): Entry =>
+  entry.kind === 'command' ? { ...entry, kind: 'stripped', data: NO_DATA } : entry
 
 export function tickLeader(state: RaftState): void {
   state.ages.sample(state.ticks, state.log.lastIndex)
@@ -126,8 +130,13 @@ export function receiveAppendResponse(state: RaftState, progress: Progress, resp
 
 export function receiveHeartbeatResponse(state: RaftState, progress: Progress, response: HeartbeatResponse): void {
   progress.isProbeSent = false
-  if (progress.match < state.log.lastIndex && progress.flow === 'replicate' && progress.matchAtHeartbeat === progress.match) {
-    // No progress between two heartbeats: a message may be lost. An empty append makes the follower say where it stands.
+  if (
+    progress.match < state.log.lastIndex &&
+    progress.flow === 'replicate' &&
+    progress.matchAtHeartbeat === progress.match
+  ) {
+    // No progress between two heartbeats: a message may be lost. An empty append makes the follower say where it
+    // stands.
     if (progress.next > state.log.firstIndex - 1) sendAppend(state, progress, NO_ENTRIES)
     else progress.becomeProbe()
   }

@@ -21,7 +21,12 @@ describe('leadership', () => {
   })
 
   it('goes to the preferred voter where no one is named, if that can be brought level', () => {
-    const group = led({ priorities: new Map([['c', 2], ['b', 1]]) })
+    const group = led({
+      priorities: new Map([
+        ['c', 2],
+        ['b', 1],
+      ]),
+    })
     group.loses = ({ to, kind }) => to === 'c' && kind === 'append-request'
     group.propose('a', 'two')
     group.loses = () => false
@@ -73,19 +78,32 @@ describe('leadership', () => {
     const group = led()
     const asked: Message[] = []
     group.loses = ({ from, kind, bytes }) => {
-      if (from === 'b' && kind.endsWith('vote-request')) asked.push(present(decodeMessage(bytes), 'a node sends what decodes'))
+      if (from === 'b' && kind.endsWith('vote-request'))
+        asked.push(present(decodeMessage(bytes), 'a node sends what decodes'))
       return from === 'b'
     }
     group.control('a', { kind: 'transfer-leadership', to: 'b' })
     group.runOnly(['b'], 20)
     expect(asked.map((message) => [message.kind, 'isTransfer' in message]).slice(0, 4)).toEqual([
-      ['vote-request', true], ['vote-request', true], ['pre-vote-request', false], ['pre-vote-request', false],
+      ['vote-request', true],
+      ['vote-request', true],
+      ['pre-vote-request', false],
+      ['pre-vote-request', false],
     ])
   })
 
   it('goes to the member of the highest priority when the leader is lost', () => {
     for (let seed = 1; seed <= 20; seed++) {
-      const group = raftGroup(['a', 'b', 'c'], { priorities: new Map([['a', 1], ['b', 1]]) }, seed)
+      const group = raftGroup(
+        ['a', 'b', 'c'],
+        {
+          priorities: new Map([
+            ['a', 1],
+            ['b', 1],
+          ]),
+        },
+        seed,
+      )
       group.elect('a')
       group.node('a').crash()
       group.run(60)
@@ -119,7 +137,8 @@ describe('a leader', () => {
     group.loses = ({ kind }) => kind === 'append-request'
     group.elect()
     const { lastIndex } = group.node('b').machine.status()
-    const kinds = (...commands: string[]): unknown[] => group.propose('b', ...commands).map((token) => group.outcomes.get(token)?.kind)
+    const kinds = (...commands: string[]): unknown[] =>
+      group.propose('b', ...commands).map((token) => group.outcomes.get(token)?.kind)
     expect(kinds(...large, 'small')).toEqual([undefined, undefined, undefined, undefined, 'busy'])
     group.loses = ({ bytes }) => {
       const message = decodeMessage(bytes)
@@ -172,7 +191,8 @@ describe('a read', () => {
     group.run(4)
     const { term, lastIndex } = group.node('a').machine.status()
     const b = group.node('b').machine
-    // c stands already; b, which had asked it before it heard of a again, is told of the term before it is asked for its vote.
+    // c stands already; b, which had asked it before it heard of a again, is told of the term before it is asked for
+    // its vote.
     b.receive('c', encodeMessage({ kind: 'pre-vote-response', term: term + 1, granted: false }))
     expect(b.status().term).toBe(term + 1)
     b.receive('c', encodeMessage({ kind: 'vote-request', term: term + 1, lastIndex, lastTerm: term }))
@@ -233,7 +253,8 @@ describe('a proposal at a follower', () => {
     // It hears where its proposal lies, and never gets the entry.
     group.loses = ({ to, kind }) => to === 'b' && kind !== 'propose-response'
     const [token = 0] = group.propose('b', 'two')
-    if (how === 'removed') group.control('a', { kind: 'change-members', mode: 'auto', changes: [{ kind: 'remove', id: 'b' }] })
+    if (how === 'removed')
+      group.control('a', { kind: 'change-members', mode: 'auto', changes: [{ kind: 'remove', id: 'b' }] })
     else group.isolate('b')
     group.run(45)
     expect(group.outcomes.get(token)).toEqual({ kind: 'unknown', why: 'timed-out' })
@@ -245,7 +266,8 @@ describe('a member whose log ends before what it had acknowledged', () => {
     const group = led()
     const b = group.node('b')
     const { term, lastIndex } = b.machine.status()
-    const heartbeat = (commit: number): Uint8Array => encodeMessage({ kind: 'heartbeat-request', term, commit, readRound: 0 })
+    const heartbeat = (commit: number): Uint8Array =>
+      encodeMessage({ kind: 'heartbeat-request', term, commit, readRound: 0 })
     b.machine.receive('a', heartbeat(lastIndex))
     b.flush()
     expect(b.events.filter(({ kind }) => kind === 'forgot')).toEqual([])
@@ -257,22 +279,32 @@ describe('a member whose log ends before what it had acknowledged', () => {
 })
 
 describe('a member that has committed what a later leader lacks', () => {
-  it.each(['before', 'among'])('says so and acknowledges nothing, where the other term stands %s the entries that are sent', (where) => {
-    const group = led()
-    group.run(3)
-    const b = group.node('b')
-    const { term, committedIndex: index } = b.machine.status()
-    const hears = (sentTerm: number) => {
-      const before = group.sent.length
-      const place = where === 'before' ? { prevIndex: index, prevTerm: sentTerm, entries: [] } : { prevIndex: index - 1, prevTerm: term, entries: [{ index, term: sentTerm, kind: 'no-op' as const, data: new Uint8Array() }] }
-      b.machine.receive('c', encodeMessage({ kind: 'append-request', term: term + 1, commit: 0, ...place }))
-      b.flush()
-      b.sync()
-      b.flush()
-      const { lackedBy, leaderId } = b.machine.describe()
-      return { lackedBy, leaderId, answers: group.sent.length - before }
-    }
-    expect(hears(term)).toEqual({ lackedBy: undefined, leaderId: 'c', answers: 1 })
-    expect(hears(term + 1)).toEqual({ lackedBy: 'c', leaderId: null, answers: 0 })
-  })
+  it.each(['before', 'among'])(
+    'says so and acknowledges nothing, where the other term stands %s the entries that are sent',
+    (where) => {
+      const group = led()
+      group.run(3)
+      const b = group.node('b')
+      const { term, committedIndex: index } = b.machine.status()
+      const hears = (sentTerm: number) => {
+        const before = group.sent.length
+        const place =
+          where === 'before'
+            ? { prevIndex: index, prevTerm: sentTerm, entries: [] }
+            : {
+                prevIndex: index - 1,
+                prevTerm: term,
+                entries: [{ index, term: sentTerm, kind: 'no-op' as const, data: new Uint8Array() }],
+              }
+        b.machine.receive('c', encodeMessage({ kind: 'append-request', term: term + 1, commit: 0, ...place }))
+        b.flush()
+        b.sync()
+        b.flush()
+        const { lackedBy, leaderId } = b.machine.describe()
+        return { lackedBy, leaderId, answers: group.sent.length - before }
+      }
+      expect(hears(term)).toEqual({ lackedBy: undefined, leaderId: 'c', answers: 1 })
+      expect(hears(term + 1)).toEqual({ lackedBy: 'c', leaderId: null, answers: 0 })
+    },
+  )
 })

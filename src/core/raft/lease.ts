@@ -1,7 +1,7 @@
 /**
- * When a leader may answer a read by itself (thesis, section 6.4.1). A quorum answered a heartbeat that was sent at `startedAtTick`;
- * each of them refuses its vote for an election timeout from when it got it, so no other leader is chosen before that has passed on its
- * clock. Clocks differ, by less than the stated drift.
+ * When a leader may answer a read by itself (thesis, section 6.4.1). A quorum answered a heartbeat that was sent at
+ * `startedAtTick`; each of them refuses its vote for an election timeout from when it got it, so no other leader is
+ * chosen before that has passed on its clock. Clocks differ, by less than the stated drift.
  */
 export class Lease {
   #startedAtTick: number | null = null

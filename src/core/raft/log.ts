@@ -22,10 +22,17 @@ export class RaftLog extends EntryLog {
     return lastTerm > this.lastTerm || (lastTerm === this.lastTerm && lastIndex >= this.lastIndex)
   }
 
-  /** The leader has another entry in the place of a committed one. By Leader Completeness (section 5.4) that takes a majority whose disks forgot. */
+  /**
+   * The leader has another entry in the place of a committed one. By Leader Completeness (section 5.4) that takes a
+   * majority whose disks forgot.
+   */
   isContradictedBy({ prevIndex, prevTerm, entries }: AppendRequest): boolean {
-    const differs = (index: number, term: number): boolean => index <= this.committed && (this.term(index) ?? term) !== term
-    return differs(prevIndex, prevTerm) || (prevIndex < this.committed && entries.some(({ index, term }) => differs(index, term)))
+    const differs = (index: number, term: number): boolean =>
+      index <= this.committed && (this.term(index) ?? term) !== term
+    return (
+      differs(prevIndex, prevTerm) ||
+      (prevIndex < this.committed && entries.some(({ index, term }) => differs(index, term)))
+    )
   }
 
   /** Follower: takes over a leader's entries. False where the log does not hold the entry before them. */
@@ -47,7 +54,10 @@ export class RaftLog extends EntryLog {
   override append(entry: Entry): void {
     super.append(entry)
     if (entry.kind === 'configuration') {
-      this.configurations.append(entry.index, present(decodeConfiguration(entry.data), 'an entry of the log is well-formed'))
+      this.configurations.append(
+        entry.index,
+        present(decodeConfiguration(entry.data), 'an entry of the log is well-formed'),
+      )
     }
   }
 

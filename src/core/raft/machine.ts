@@ -1,11 +1,26 @@
 /**
- * Raft behind the contract of all protocols: a thin adapter around `Raft`, which speaks in entries and messages. Here they become
- * bytes, places in storage and tokens.
+ * Raft behind the contract of all protocols: a thin adapter around `Raft`, which speaks in entries and messages. Here
+ * they become bytes, places in storage and tokens.
  */
 import { assert, ok, type Result } from '../base'
 import type {
-  Committed, Control, Effects, Frame, LogEntryView, LogRecord, MachineConfig, MachineRecovery, MachineStatus, Persist,
-  ProposalRefusal, Protocol, ProtocolMachine, ReadAnswer, RecordLocation, RefusedProposal, SnapshotHead,
+  Committed,
+  Control,
+  Effects,
+  Frame,
+  LogEntryView,
+  LogRecord,
+  MachineConfig,
+  MachineRecovery,
+  MachineStatus,
+  Persist,
+  ProposalRefusal,
+  Protocol,
+  ProtocolMachine,
+  ReadAnswer,
+  RecordLocation,
+  RefusedProposal,
+  SnapshotHead,
 } from '../machine'
 import type { GroupObservation, MemberClaim } from '../observation'
 import { decodeMessage, encodeMessage } from './codec'
@@ -27,7 +42,9 @@ const NO_COMMITTED: readonly Committed[] = []
 const LEADERSHIP_LOST: ProposalRefusal = { kind: 'unknown', why: 'leadership-lost' }
 const TIMED_OUT: ProposalRefusal = { kind: 'unknown', why: 'timed-out' }
 const BUSY: ProposalRefusal = { kind: 'busy' }
-/** How many election timeouts a forwarded proposal may take until it is applied here. Its fate is unknown after that. */
+/**
+ * How many election timeouts a forwarded proposal may take until it is applied here. Its fate is unknown after that.
+ */
 const SETTLE_TIMEOUTS = 4
 
 interface Completion {
@@ -47,7 +64,8 @@ export const raftProtocol = (options: Partial<RaftOptions> = {}): Protocol<RaftM
         const { forcedMembers, restartedTerm = null } = options
         const found = recovery.finish()
         const log = found.ok && restartedTerm !== null ? withRestartedTerm(found.value, restartedTerm) : found
-        const allowed = log.ok && forcedMembers ? mayForce(config.nodeId, config.members, log.value, forcedMembers) : ok()
+        const allowed =
+          log.ok && forcedMembers ? mayForce(config.nodeId, config.members, log.value, forcedMembers) : ok()
         if (!allowed.ok) return allowed
         return log.ok ? ok(new RaftMachine(config, { ...RAFT_OPTIONS, ...options }, locations, log.value)) : log
       },
@@ -70,7 +88,10 @@ export class RaftMachine implements ProtocolMachine {
     this.#config = config
     this.#locations = locations
     this.#isStateless = snapshots.latest()?.chunks === 0
-    this.#raft = new Raft({ groupId, nodeId, members, random, reader: locations, snapshots, limits, options, ...timing }, recovered)
+    this.#raft = new Raft(
+      { groupId, nodeId, members, random, reader: locations, snapshots, limits, options, ...timing },
+      recovered,
+    )
   }
 
   /** What checks of invariants look at. */
@@ -100,7 +121,7 @@ export class RaftMachine implements ProtocolMachine {
 
   propose(commands: readonly Uint8Array[], tokens: readonly number[]): void {
     const { leaderId } = this.#raft
-    const answer = this.isStateless ? { kind: 'not-leader', leaderId } as const : this.#raft.propose(commands, tokens)
+    const answer = this.isStateless ? ({ kind: 'not-leader', leaderId } as const) : this.#raft.propose(commands, tokens)
     if (answer.kind === 'forwarded') return
     let accepted = 0
     if (answer.kind === 'appended' && answer.accepted > 0) {
@@ -169,17 +190,38 @@ export class RaftMachine implements ProtocolMachine {
   }
 
   drain(): Effects {
-    const { persist, send, install, apply, safeReads, droppedReads, placed, refused: notForwarded, controls, events } = this.#raft.drain()
+    const {
+      persist,
+      send,
+      install,
+      apply,
+      safeReads,
+      droppedReads,
+      placed,
+      refused: notForwarded,
+      controls,
+      events,
+    } = this.#raft.drain()
     for (const proposal of placed) this.#filePlaced(proposal, apply[0]?.index ?? null)
     const committed = this.#toCommitted(apply)
-    if (!this.#tokens.isEmpty && events.some((event) => event.kind === 'role-changed' && event.role !== 'leader')) this.#lose(this.#tokens.takeAll())
-    if (events.some((event) => event.kind === 'leader-changed' && event.leaderId !== null)) this.#lose(this.#tokens.leaderChanged(this.#raft.term))
+    if (!this.#tokens.isEmpty && events.some((event) => event.kind === 'role-changed' && event.role !== 'leader'))
+      this.#lose(this.#tokens.takeAll())
+    if (events.some((event) => event.kind === 'leader-changed' && event.leaderId !== null))
+      this.#lose(this.#tokens.leaderChanged(this.#raft.term))
     this.#refused.push(...notForwarded)
     const refused = this.#refused
     if (refused.length > 0) this.#refused = []
     return {
-      persist: persist && this.#toPersist(persist), send: this.#toFrames(send), install, apply: committed, checkpoint: false,
-      refused, safeReads, droppedReads, controls, events,
+      persist: persist && this.#toPersist(persist),
+      send: this.#toFrames(send),
+      install,
+      apply: committed,
+      checkpoint: false,
+      refused,
+      safeReads,
+      droppedReads,
+      controls,
+      events,
     }
   }
 
@@ -190,8 +232,17 @@ export class RaftMachine implements ProtocolMachine {
   status(): MachineStatus {
     const { log, term, role, leaderId } = this.#raft
     return {
-      role: publicRole(this.#raft), isLeader: role === 'leader', term, leaderId, firstIndex: log.firstIndex, lastIndex: log.lastIndex, lastTerm: log.lastTerm, highestTerm: log.lastTerm,
-      persistedIndex: log.persisted, committedIndex: log.committed, appliedIndex: log.applied,
+      role: publicRole(this.#raft),
+      isLeader: role === 'leader',
+      term,
+      leaderId,
+      firstIndex: log.firstIndex,
+      lastIndex: log.lastIndex,
+      lastTerm: log.lastTerm,
+      highestTerm: log.lastTerm,
+      persistedIndex: log.persisted,
+      committedIndex: log.committed,
+      appliedIndex: log.applied,
     }
   }
 
@@ -200,7 +251,9 @@ export class RaftMachine implements ProtocolMachine {
   }
 
   entries(from: number, to: number): readonly LogEntryView[] {
-    return this.#raft.entries(from, to).map(({ index, term, kind, data }) => ({ index, term, kind, command: kind === 'command' ? data : null }))
+    return this.#raft
+      .entries(from, to)
+      .map(({ index, term, kind, data }) => ({ index, term, kind, command: kind === 'command' ? data : null }))
   }
 
   #toPersist(effect: PersistEffect): Persist {
@@ -212,7 +265,9 @@ export class RaftMachine implements ProtocolMachine {
   #toFrames(outgoing: readonly Outgoing[]): readonly Frame[] {
     if (outgoing.length === 0) return NO_FRAMES
     const frames = outgoing.map(({ to, message }) => ({
-      to, kind: message.kind, bytes: message.kind === 'append-request' ? this.#frameOfAppend(message) : encodeMessage(message),
+      to,
+      kind: message.kind,
+      bytes: message.kind === 'append-request' ? this.#frameOfAppend(message) : encodeMessage(message),
     }))
     this.#lastAppend = null
     return frames
@@ -231,7 +286,10 @@ export class RaftMachine implements ProtocolMachine {
     const lost: number[] = []
     for (const { kind } of entries) {
       if (kind === 'stripped') this.#isStateless = true
-      assert(kind !== 'command' || !this.#isStateless, 'a member that was a witness keeps no state: let it join under a new name with an empty folder')
+      assert(
+        kind !== 'command' || !this.#isStateless,
+        'a member that was a witness keeps no state: let it join under a new name with an empty folder',
+      )
     }
     const committed = entries.map(({ index, term, kind, data }) => {
       const token = this.#tokens.take(index, term, lost)
@@ -243,7 +301,10 @@ export class RaftMachine implements ProtocolMachine {
     return committed
   }
 
-  /** `firstToApply` is the first entry of this turn's `apply`. One before it was applied before the leader's answer came. */
+  /**
+   * `firstToApply` is the first entry of this turn's `apply`. One before it was applied before the leader's answer
+   * came.
+   */
   #filePlaced(proposal: PlacedProposal, firstToApply: number | null): void {
     if (proposal.index < (firstToApply ?? this.#raft.log.applied + 1)) this.#lose([proposal.token])
     else this.#tokens.placed(proposal)
@@ -256,6 +317,11 @@ export class RaftMachine implements ProtocolMachine {
 
 /** Entry by entry: those for a witness have lost their data in some places and not in others. */
 function isSameAppend(one: AppendRequest, other: AppendRequest): boolean {
-  return one.prevIndex === other.prevIndex && one.term === other.term && one.commit === other.commit &&
-    one.entries.length === other.entries.length && one.entries.every((entry, i) => entry === other.entries[i])
+  return (
+    one.prevIndex === other.prevIndex &&
+    one.term === other.term &&
+    one.commit === other.commit &&
+    one.entries.length === other.entries.length &&
+    one.entries.every((entry, i) => entry === other.entries[i])
+  )
 }

@@ -4,7 +4,13 @@ import { decodeMessage } from './codec'
 import { raftProtocol } from './machine'
 import { raftGroup, votersAt, type RaftGroup } from '../../../test/group/raft'
 
-const set = (id: string, member: 'voter' | 'learner' | 'witness', promote = false): MemberChange => ({ kind: 'set', id, address: `memory:${id}`, member, promote })
+const set = (id: string, member: 'voter' | 'learner' | 'witness', promote = false): MemberChange => ({
+  kind: 'set',
+  id,
+  address: `memory:${id}`,
+  member,
+  promote,
+})
 const remove = (id: string): MemberChange => ({ kind: 'remove', id })
 const led = (ids = ['a', 'b', 'c']): RaftGroup => {
   const group = raftGroup(ids)
@@ -49,10 +55,19 @@ describe('a change of members', () => {
     group.isolate('b')
     group.isolate('c')
     group.control('a', { kind: 'change-members', mode: 'joint', changes: [set('d', 'voter'), remove('c')] })
-    expect(halves()).toEqual([['a', true, 'both'], ['b', true, 'both'], ['c', true, 'outgoing'], ['d', true, 'incoming']])
+    expect(halves()).toEqual([
+      ['a', true, 'both'],
+      ['b', true, 'both'],
+      ['c', true, 'outgoing'],
+      ['d', true, 'incoming'],
+    ])
     group.heal()
     group.run(12)
-    expect(halves()).toEqual([['a', true, 'both'], ['b', true, 'both'], ['d', true, 'both']])
+    expect(halves()).toEqual([
+      ['a', true, 'both'],
+      ['b', true, 'both'],
+      ['d', true, 'both'],
+    ])
   })
 
   it('is carried through by the one who is to be out by it, where no one else could win', () => {
@@ -111,7 +126,10 @@ describe('a witness', () => {
     // The witness gets the removal and more; b has the removal only, and its going is known when the witness answers.
     group.loses = ({ from, to, bytes }) => {
       const message = decodeMessage(bytes)
-      return (from === 'w' && message?.kind === 'append-response') || (to === 'b' && message?.kind === 'append-request' && message.entries.some(({ kind }) => kind === 'command'))
+      return (
+        (from === 'w' && message?.kind === 'append-response') ||
+        (to === 'b' && message?.kind === 'append-request' && message.entries.some(({ kind }) => kind === 'command'))
+      )
     }
     const token = group.control('a', { kind: 'change-members', mode: 'single', changes: [remove('a')] })
     group.propose('a', 'two')
@@ -164,9 +182,15 @@ describe('a group that lost its majority', () => {
     const { term } = survivor.machine.status()
     survivor.crash()
     const { protocol } = survivor
-    for (const wrong of [{ lastIndex: lastIndex - 1 }, { lastIndex: lastIndex + 50 }, { members: members.map((member) => ({ ...member, voter: true })) }]) {
+    for (const wrong of [
+      { lastIndex: lastIndex - 1 },
+      { lastIndex: lastIndex + 50 },
+      { members: members.map((member) => ({ ...member, voter: true })) },
+    ]) {
       survivor.protocol = raftProtocol({ forcedMembers: { members, lastIndex, acceptDataLoss: true, ...wrong } })
-      expect(() => { survivor.restart() }).toThrow(/ends at|only voter/)
+      expect(() => {
+        survivor.restart()
+      }).toThrow(/ends at|only voter/)
     }
     survivor.protocol = protocol
     survivor.restart()
@@ -182,7 +206,15 @@ describe('a group that lost its majority', () => {
     for (const id of ['a', 'b', 'w']) group.node(id).crash()
     const witness = group.node('w')
     const { lastIndex } = witness.machine.status()
-    witness.protocol = raftProtocol({ forcedMembers: { members: [{ id: 'w', name: 'w', address: 'memory:w', voter: true }], lastIndex, acceptDataLoss: true } })
-    expect(() => { witness.restart() }).toThrow(/keeps no data/)
+    witness.protocol = raftProtocol({
+      forcedMembers: {
+        members: [{ id: 'w', name: 'w', address: 'memory:w', voter: true }],
+        lastIndex,
+        acceptDataLoss: true,
+      },
+    })
+    expect(() => {
+      witness.restart()
+    }).toThrow(/keeps no data/)
   })
 })

@@ -7,7 +7,10 @@ export interface VoteRequest {
   readonly term: number
   readonly lastIndex: number
   readonly lastTerm: number
-  /** The leader itself asked for this election, so that a lease in its favour does not stand against it (thesis, section 4.2.3). */
+  /**
+   * The leader itself asked for this election, so that a lease in its favour does not stand against it (thesis, section
+   * 4.2.3).
+   */
   readonly isTransfer?: true
 }
 
@@ -51,7 +54,10 @@ export interface HeartbeatResponse {
   readonly readRound: number
 }
 
-/** One chunk of a snapshot. Each carries the whole head, so that a receiver may begin anywhere after a restart of either side. */
+/**
+ * One chunk of a snapshot. Each carries the whole head, so that a receiver may begin anywhere after a restart of either
+ * side.
+ */
 export interface SnapshotChunk {
   readonly kind: 'snapshot-chunk'
   readonly term: number
@@ -108,6 +114,17 @@ export interface ProposeResponse {
 }
 
 export type Message =
-  | VoteRequest | VoteResponse | AppendRequest | AppendResponse | HeartbeatRequest | HeartbeatResponse | SnapshotChunk | SnapshotResponse
-  | TimeoutNow | ReadRequest | ReadResponse | ProposeRequest | ProposeResponse
+  | VoteRequest
+  | VoteResponse
+  | AppendRequest
+  | AppendResponse
+  | HeartbeatRequest
+  | HeartbeatResponse
+  | SnapshotChunk
+  | SnapshotResponse
+  | TimeoutNow
+  | ReadRequest
+  | ReadResponse
+  | ProposeRequest
+  | ProposeResponse
 export type MessageKind = Message['kind']

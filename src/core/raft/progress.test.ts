@@ -6,24 +6,29 @@ import { Progress } from './progress'
 
 describe('the window of messages under way', () => {
   it('is full by messages or by bytes and frees what was acknowledged', () => {
-    fc.assert(fc.property(fc.array(fc.tuple(fc.boolean(), fc.nat(50)), { maxLength: 60 }), (steps) => {
-      const inflights = new Inflights(4, 100)
-      let plain: { index: number; bytes: number }[] = []
-      let last = 0
-      for (const [isSend, size] of steps) {
-        const bytes = plain.reduce((sum, each) => sum + each.bytes, 0)
-        expect(inflights.full).toBe(plain.length === 4 || bytes >= 100)
-        if (isSend && !inflights.full) {
-          inflights.add(++last, size)
-          plain.push({ index: last, bytes: size })
-        } else if (!isSend) {
-          const acked = last - (size % 4)
-          inflights.freeTo(acked)
-          plain = plain.filter((each) => each.index > acked)
+    fc.assert(
+      fc.property(fc.array(fc.tuple(fc.boolean(), fc.nat(50)), { maxLength: 60 }), (steps) => {
+        const inflights = new Inflights(4, 100)
+        let plain: { index: number; bytes: number }[] = []
+        let last = 0
+        for (const [isSend, size] of steps) {
+          const bytes = plain.reduce((sum, each) => sum + each.bytes, 0)
+          expect(inflights.full).toBe(plain.length === 4 || bytes >= 100)
+          if (isSend && !inflights.full) {
+            inflights.add(++last, size)
+            plain.push({ index: last, bytes: size })
+          } else if (!isSend) {
+            const acked = last - (size % 4)
+            inflights.freeTo(acked)
+            plain = plain.filter((each) => each.index > acked)
+          }
+          expect([inflights.count, inflights.bytes]).toEqual([
+            plain.length,
+            plain.reduce((sum, each) => sum + each.bytes, 0),
+          ])
         }
-        expect([inflights.count, inflights.bytes]).toEqual([plain.length, plain.reduce((sum, each) => sum + each.bytes, 0)])
-      }
-    }))
+      }),
+    )
   })
 })
 
@@ -32,17 +37,19 @@ describe('the progress of a follower', () => {
 
   it('keeps next above match, and match from going back, whatever arrives', () => {
     const answer = fc.record({ isRejected: fc.boolean(), index: fc.nat(30), bound: fc.nat(30) })
-    fc.assert(fc.property(fc.array(answer, { maxLength: 40 }), (answers) => {
-      const progress = make()
-      for (const { isRejected, index, bound } of answers) {
-        const before = progress.match
-        if (isRejected) progress.rejected(index, bound)
-        else progress.acknowledged(index)
-        if (!progress.isPaused) progress.sent(progress.next, 10)
-        expect(progress.match).toBeGreaterThanOrEqual(before)
-        expect(progress.next).toBeGreaterThan(progress.match)
-      }
-    }))
+    fc.assert(
+      fc.property(fc.array(answer, { maxLength: 40 }), (answers) => {
+        const progress = make()
+        for (const { isRejected, index, bound } of answers) {
+          const before = progress.match
+          if (isRejected) progress.rejected(index, bound)
+          else progress.acknowledged(index)
+          if (!progress.isPaused) progress.sent(progress.next, 10)
+          expect(progress.match).toBeGreaterThanOrEqual(before)
+          expect(progress.next).toBeGreaterThan(progress.match)
+        }
+      }),
+    )
   })
 
   it('keeps next above match while a snapshot is on its way and late answers come in', () => {

@@ -1,7 +1,7 @@
 /**
- * What a leader knows of one follower, and how fast it may send to it; after etcd-io/raft's tracker. In `probe` the leader
- * looks for the place where the logs agree, one message at a time; in `replicate` it pipelines within limits; in `snapshot` it sends
- * the newest snapshot chunk by chunk, since the log no longer holds what the follower lacks.
+ * What a leader knows of one follower, and how fast it may send to it; after etcd-io/raft's tracker. In `probe` the
+ * leader looks for the place where the logs agree, one message at a time; in `replicate` it pipelines within limits; in
+ * `snapshot` it sends the newest snapshot chunk by chunk, since the log no longer holds what the follower lacks.
  */
 import type { Inflights } from '../base'
 import type { SnapshotHead } from '../machine'
@@ -16,7 +16,10 @@ export interface OutgoingSnapshot {
   sentAtTick: number
 }
 
-/** How many ids of forwarded batches a leader remembers of each follower, so that a doubled message is not appended twice. */
+/**
+ * How many ids of forwarded batches a leader remembers of each follower, so that a doubled message is not appended
+ * twice.
+ */
 const FORWARDED_IDS_MAX = 64
 
 export class Progress {
@@ -42,7 +45,10 @@ export class Progress {
   isWitness = false
   /** Removed: the leader stops sending to it at this tick; null for a member. */
   departsAtTick: number | null = null
-  /** A learner's catching up goes in rounds (thesis, section 4.2.1): the end of the log when the round began, and when that was. */
+  /**
+   * A learner's catching up goes in rounds (thesis, section 4.2.1): the end of the log when the round began, and when
+   * that was.
+   */
   roundTarget = 0
   roundStartedAtTick = 0
   readonly #forwardedIds: number[] = []
@@ -91,7 +97,9 @@ export class Progress {
     }
   }
 
-  /** The follower holds the leader's log up to `index`. True when that is news. A late answer never moves `match` back. */
+  /**
+   * The follower holds the leader's log up to `index`. True when that is news. A late answer never moves `match` back.
+   */
   acknowledged(index: number): boolean {
     const isNews = index > this.match
     if (isNews) this.match = index

@@ -1,6 +1,6 @@
 /**
- * Which proposal of this node lies at which index: all that were appended in one reign and are not yet applied, and those that
- * another leader has put into its log.
+ * Which proposal of this node lies at which index: all that were appended in one reign and are not yet applied, and
+ * those that another leader has put into its log.
  */
 import type { PlacedProposal } from './types'
 
@@ -59,8 +59,8 @@ export class ProposalTokens {
   }
 
   /**
-   * Another leads, in `term`: what earlier leaders have put somewhere may still be committed there, or nothing may ever come to that place. Who
-   * waits for it is told that nobody knows.
+   * Another leads, in `term`: what earlier leaders have put somewhere may still be committed there, or nothing may ever
+   * come to that place. Who waits for it is told that nobody knows.
    */
   leaderChanged(term: number): number[] {
     return this.#giveUp((proposal) => proposal.term < term)
@@ -69,7 +69,9 @@ export class ProposalTokens {
   /** Gives up on what was sent before `tick` and is not applied: the entries may never come here. */
   expire(tick: number): number[] {
     const [oldest] = this.#placed.values()
-    return oldest?.[0] !== undefined && oldest[0].sentAtTick < tick ? this.#giveUp((proposal) => proposal.sentAtTick < tick) : []
+    return oldest?.[0] !== undefined && oldest[0].sentAtTick < tick
+      ? this.#giveUp((proposal) => proposal.sentAtTick < tick)
+      : []
   }
 
   #giveUp(isLost: (proposal: PlacedProposal) => boolean): number[] {

@@ -1,4 +1,7 @@
-/** Linearizable reads: at the leader by a round of heartbeats or by lease, at a follower by asking the leader for an index. */
+/**
+ * Linearizable reads: at the leader by a round of heartbeats or by lease, at a follower by asking the leader for an
+ * index.
+ */
 import type { ReadRequest, ReadResponse } from './messages'
 import type { Progress } from './progress'
 import type { Round } from '../log'
@@ -11,7 +14,8 @@ const ANSWER_TIMEOUTS = 2
 export function read(state: RaftState, token: number, here: boolean): ReadAnswer {
   const isLeader = state.role === 'leader'
   const { readsWaitingMax } = state.config.limits
-  if (!isLeader && !((here || state.config.options.followerReads) && state.leaderId !== null)) return { kind: 'not-leader', leaderId: state.leaderId }
+  if (!isLeader && !((here || state.config.options.followerReads) && state.leaderId !== null))
+    return { kind: 'not-leader', leaderId: state.leaderId }
   if ((isLeader ? state.reads.waiting : state.remoteReads.waiting) >= readsWaitingMax) return { kind: 'busy' }
   state.readsAsked++
   if (isLeader) state.reads.add(token, state.readsAsked)
@@ -21,7 +25,9 @@ export function read(state: RaftState, token: number, here: boolean): ReadAnswer
 
 /** True while the end of the turn would begin a round. */
 export function hasReadsToBegin(state: RaftState): boolean {
-  return state.role === 'leader' ? state.reads.hasCollected && hasCommittedInTerm(state) : state.remoteReads.hasCollected
+  return state.role === 'leader'
+    ? state.reads.hasCollected && hasCommittedInTerm(state)
+    : state.remoteReads.hasCollected
 }
 
 /** Begins a round for the reads of this turn, once this leader knows what is committed: an entry of its own term is. */
@@ -51,14 +57,19 @@ export function hasLease(state: RaftState): boolean {
 }
 
 export function confirmReads(state: RaftState): void {
-  const acked = (id: string): number | undefined => (id === state.id ? state.reads.newest : state.peers.get(id)?.readRoundAcked)
+  const acked = (id: string): number | undefined =>
+    id === state.id ? state.reads.newest : state.peers.get(id)?.readRoundAcked
   for (const round of state.reads.takeConfirmed(state.quorum, acked)) {
     state.lease.renew(round.startedAtTick)
     answer(state, round.index, round)
   }
 }
 
-function answer(state: RaftState, index: number, { tokens, askers, asked }: Pick<Round, 'tokens' | 'askers' | 'asked'>): void {
+function answer(
+  state: RaftState,
+  index: number,
+  { tokens, askers, asked }: Pick<Round, 'tokens' | 'askers' | 'asked'>,
+): void {
   if (tokens.length > 0) becameSafe(state, index, tokens, asked)
   for (const { to, id } of askers) state.send(to, { kind: 'read-response', term: state.term, id, index })
 }

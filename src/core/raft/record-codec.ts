@@ -1,4 +1,7 @@
-/** Binary form of what a member writes to its own disk. A record has a type beside its bytes; types are part of the format. */
+/**
+ * Binary form of what a member writes to its own disk. A record has a type beside its bytes; types are part of the
+ * format.
+ */
 import { ByteWriter, readWhole } from '../base'
 import { ENTRIES_RECORD } from '../log'
 import { readEntries, writeEntries } from './entry-codec'
@@ -8,17 +11,23 @@ export { decodeLogBase, encodeLogBase } from './configuration-codec'
 
 export const RECORD_TYPES = { hardState: 1, entries: ENTRIES_RECORD, base: 3 } as const
 
-export const encodeHardState = ({ term, commit, vote }: HardState): Uint8Array => new ByteWriter().varint(term).varint(commit).text(vote ?? '').bytes
+export const encodeHardState = ({ term, commit, vote }: HardState): Uint8Array =>
+  new ByteWriter()
+    .varint(term)
+    .varint(commit)
+    .text(vote ?? '').bytes
 
-export const decodeHardState = (payload: Uint8Array): HardState | null => readWhole(payload, (reader) => {
-  const [term, commit, vote] = [reader.varint(), reader.varint(), reader.text()]
-  return { term, commit, vote: vote === '' ? null : vote }
-})
+export const decodeHardState = (payload: Uint8Array): HardState | null =>
+  readWhole(payload, (reader) => {
+    const [term, commit, vote] = [reader.varint(), reader.varint(), reader.text()]
+    return { term, commit, vote: vote === '' ? null : vote }
+  })
 
 export const encodeEntries = (entries: readonly Entry[]): Uint8Array => writeEntries(new ByteWriter(), entries).bytes
 
 /** At least one entry; null where the payload is none. Data are views of the payload. */
-export const decodeEntries = (payload: Uint8Array): readonly Entry[] | null => readWhole(payload, (reader) => {
-  const entries = readEntries(reader)
-  return entries?.length === 0 ? null : entries
-})
+export const decodeEntries = (payload: Uint8Array): readonly Entry[] | null =>
+  readWhole(payload, (reader) => {
+    const entries = readEntries(reader)
+    return entries?.length === 0 ? null : entries
+  })

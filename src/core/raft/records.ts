@@ -10,8 +10,14 @@ export interface WriteRecords {
   readonly marks: readonly RecordMark[]
 }
 
-/** Hard state first: the entries may be of the term that it makes known. Entries are cut into records of at most `bytesMax`. */
-export function toRecords(effect: Pick<PersistEffect, 'entries' | 'hardState' | 'base'>, bytesMax: number): WriteRecords {
+/**
+ * Hard state first: the entries may be of the term that it makes known. Entries are cut into records of at most
+ * `bytesMax`.
+ */
+export function toRecords(
+  effect: Pick<PersistEffect, 'entries' | 'hardState' | 'base'>,
+  bytesMax: number,
+): WriteRecords {
   const records: LogRecord[] = []
   const marks: RecordMark[] = []
   const { entries, hardState, base } = effect

@@ -1,6 +1,6 @@
 /**
- * Rebuilds hard state and log from what was found at start: the last hard state holds, later entries replace earlier ones, and the
- * newest snapshot stands for all up to its index.
+ * Rebuilds hard state and log from what was found at start: the last hard state holds, later entries replace earlier
+ * ones, and the newest snapshot stands for all up to its index.
  */
 import { fail, ok, type Result } from '../base'
 import { EPOCH_END, type RecoveredRecord, type SnapshotHead } from '../machine'
@@ -32,10 +32,14 @@ export class LogRecovery {
 
   record(record: RecoveredRecord): Result<undefined, 'corrupt'> {
     switch (record.type) {
-      case RECORD_TYPES.hardState: return this.#foundHardState(record)
-      case RECORD_TYPES.base: return this.#foundBase(record)
-      case RECORD_TYPES.entries: return this.#foundEntries(record)
-      default: return corrupt(`The log holds a record of type ${record.type}, which this version does not know.`)
+      case RECORD_TYPES.hardState:
+        return this.#foundHardState(record)
+      case RECORD_TYPES.base:
+        return this.#foundBase(record)
+      case RECORD_TYPES.entries:
+        return this.#foundEntries(record)
+      default:
+        return corrupt(`The log holds a record of type ${record.type}, which this version does not know.`)
     }
   }
 
@@ -43,7 +47,8 @@ export class LogRecovery {
     const found = decodeSnapshotMeta(head.index, head.meta)
     if (!found) return corrupt(`What the snapshot at ${head.index} says of term and members cannot be read.`)
     if (this.#snapshot === null || found.index > this.#snapshot.index) this.#snapshot = found
-    // One that came from a leader: the entries behind it follow it, and not what this log held before. That may be a longer log of a deposed leader.
+    // One that came from a leader: the entries behind it follow it, and not what this log held before. That may be a
+    // longer log of a deposed leader.
     const isAnother = (this.#termOf(found.index) ?? found.term) !== found.term
     if (this.#lastIndex < found.index || isAnother) this.#beginAnew(found)
     return ok()
@@ -57,11 +62,17 @@ export class LogRecovery {
     }
     if (start !== null && !this.#goesOnBehind(start)) this.#beginAnew(start)
     const { commit } = this.#hardState
-    if (commit > this.#lastIndex) return corrupt(`Log entries ${this.#lastIndex + 1} to ${commit} were committed and are missing.`)
+    if (commit > this.#lastIndex)
+      return corrupt(`Log entries ${this.#lastIndex + 1} to ${commit} were committed and are missing.`)
     if (snapshot !== null) this.#locations.hasSnapshot(snapshot.index)
     return ok({
-      hardState: this.#hardState, base: start, appliedIndex: start?.index ?? 0, firstIndex: this.#firstUsable(start), terms: this.#terms,
-      configurations: this.#configurations.filter(({ index }) => index > (start?.index ?? 0)), lastIndex: this.#lastIndex,
+      hardState: this.#hardState,
+      base: start,
+      appliedIndex: start?.index ?? 0,
+      firstIndex: this.#firstUsable(start),
+      terms: this.#terms,
+      configurations: this.#configurations.filter(({ index }) => index > (start?.index ?? 0)),
+      lastIndex: this.#lastIndex,
     })
   }
 
@@ -99,7 +110,11 @@ export class LogRecovery {
   #foundHardState(record: RecoveredRecord): Result<undefined, 'corrupt'> {
     const found = decodeHardState(record.payload)
     if (!found) return corrupt('A record of term and vote cannot be read.')
-    if ((found.term < this.#hardState.term && this.#hardState.term <= EPOCH_END) || found.commit < this.#hardState.commit) return corrupt('The term or the commit index in the log goes back.')
+    if (
+      (found.term < this.#hardState.term && this.#hardState.term <= EPOCH_END) ||
+      found.commit < this.#hardState.commit
+    )
+      return corrupt('The term or the commit index in the log goes back.')
     this.#hardState = found
     return ok()
   }
@@ -119,8 +134,10 @@ export class LogRecovery {
     const first = entries[0] as Entry
     // The first ones may begin anywhere: what came before was given back, and `finish` sees whether a snapshot has it.
     const isBegin = this.#first === null && this.#base === null
-    if (!isBegin && first.index > this.#lastIndex + 1) return corrupt(`Log entries ${this.#lastIndex + 1} to ${first.index - 1} are missing.`)
-    if (first.index <= this.#hardState.commit && !isBegin) return corrupt(`Log entry ${first.index} was committed and is written again.`)
+    if (!isBegin && first.index > this.#lastIndex + 1)
+      return corrupt(`Log entries ${this.#lastIndex + 1} to ${first.index - 1} are missing.`)
+    if (first.index <= this.#hardState.commit && !isBegin)
+      return corrupt(`Log entry ${first.index} was committed and is written again.`)
     this.#locations.note(first.index, record.location)
     if (this.#first === null || first.index < this.#first) this.#first = first.index
     while ((this.#terms.at(-1)?.index ?? 0) >= first.index) this.#terms.pop()

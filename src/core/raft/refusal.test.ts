@@ -34,8 +34,12 @@ describe('a member of the group', () => {
     const { term } = group.node('a').machine.status()
     for (const id of ['a', 'b']) {
       for (const kind of ['heartbeat-request', 'vote-request', 'vote-response', 'append-response'] as const) {
-        const message = { 'heartbeat-request': heartbeat(TERM_END), 'vote-request': { kind, term: TERM_END, lastIndex: 9, lastTerm: 1 },
-          'vote-response': { kind, term: TERM_END, granted: false }, 'append-response': { kind, term: TERM_END, rejected: false, index: 0, hintIndex: 0, hintTerm: 0 } }[kind] as Message
+        const message = {
+          'heartbeat-request': heartbeat(TERM_END),
+          'vote-request': { kind, term: TERM_END, lastIndex: 9, lastTerm: 1 },
+          'vote-response': { kind, term: TERM_END, granted: false },
+          'append-response': { kind, term: TERM_END, rejected: false, index: 0, hintIndex: 0, hintTerm: 0 },
+        }[kind] as Message
         expect(hear(group, id, message)).toBe('epoch-out-of-reach')
       }
     }
@@ -45,7 +49,8 @@ describe('a member of the group', () => {
   it('leads no term that another leads, however often it says so', () => {
     const group = led()
     const { term } = group.node('a').machine.status()
-    for (let i = 0; i < 30; i++) for (const id of ['a', 'b']) expect(hear(group, id, heartbeat(term))).toBe('second-leader')
+    for (let i = 0; i < 30; i++)
+      for (const id of ['a', 'b']) expect(hear(group, id, heartbeat(term))).toBe('second-leader')
     expect(group.node('b').machine.status()).toMatchObject({ role: 'follower', term, leaderId: 'a' })
   })
 
@@ -60,6 +65,9 @@ describe('a member of the group', () => {
     expect(hear(group, 'b', chunk(term, 500, ''))).toBe('no-data')
     expect(hear(group, 'b', chunk(term, 2 ** 50, 'x'))).toBe('index-out-of-reach')
     hear(group, 'b', chunk(term, 1, 'old'))
-    expect([group.node('b').state.commands, group.node('b').driver.statistics().snapshots.installed]).toEqual([['one', 'two'], 0])
+    expect([group.node('b').state.commands, group.node('b').driver.statistics().snapshots.installed]).toEqual([
+      ['one', 'two'],
+      0,
+    ])
   })
 })

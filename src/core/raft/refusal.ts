@@ -11,12 +11,20 @@ export function refusalOf(state: RaftState, from: string, message: Message): Fra
   if (!state.terms.has(message.term, state.ticks, isJoining(state))) return 'epoch-out-of-reach'
   switch (message.kind) {
     case 'pre-vote-request':
-    case 'vote-request': return message.lastTerm >= message.term ? 'contradiction' : null
-    case 'heartbeat-request': return claimsOfAnother(state, from, message.term)
-    case 'append-request': return claimsOfAnother(state, from, message.term) ?? refusalOfEntries(state, message.entries)
-    case 'snapshot-chunk': return claimsOfAnother(state, from, message.term) ?? refusalOfSnapshot(state, message)
-    case 'heartbeat-response': return state.role === 'leader' && message.term === state.term && message.readRound > state.reads.newest ? 'contradiction' : null
-    default: return null
+    case 'vote-request':
+      return message.lastTerm >= message.term ? 'contradiction' : null
+    case 'heartbeat-request':
+      return claimsOfAnother(state, from, message.term)
+    case 'append-request':
+      return claimsOfAnother(state, from, message.term) ?? refusalOfEntries(state, message.entries)
+    case 'snapshot-chunk':
+      return claimsOfAnother(state, from, message.term) ?? refusalOfSnapshot(state, message)
+    case 'heartbeat-response':
+      return state.role === 'leader' && message.term === state.term && message.readRound > state.reads.newest
+        ? 'contradiction'
+        : null
+    default:
+      return null
   }
 }
 
@@ -42,7 +50,8 @@ function refusalOfEntries(state: RaftState, entries: readonly Entry[]): FrameRef
 }
 
 /** It has not heard yet as what it is a member. */
-const isJoining = ({ self, placed }: RaftState): boolean => self === undefined || (placed.index === 0 && self.kind === 'learner')
+const isJoining = ({ self, placed }: RaftState): boolean =>
+  self === undefined || (placed.index === 0 && self.kind === 'learner')
 
 /** What this member keeps of the log; null where it does not know. */
 function keeps(state: RaftState): 'data' | 'places' | null {
@@ -51,4 +60,5 @@ function keeps(state: RaftState): 'data' | 'places' | null {
 }
 
 /** No group gives itself members among whom no quorum keeps the data. */
-const canGoOn = ({ members, outgoing }: Configuration): boolean => keepsData(members) && (outgoing === null || keepsData(outgoing))
+const canGoOn = ({ members, outgoing }: Configuration): boolean =>
+  keepsData(members) && (outgoing === null || keepsData(outgoing))

@@ -1,6 +1,6 @@
 /**
- * A snapshot as it comes in, chunk by chunk (Raft, section 7). Only kept in memory until it is whole: what a crash takes is asked for
- * again from the first chunk. A witness keeps no state, so it is given the head alone.
+ * A snapshot as it comes in, chunk by chunk (Raft, section 7). Only kept in memory until it is whole: what a crash
+ * takes is asked for again from the first chunk. A witness keeps no state, so it is given the head alone.
  */
 import { assert, present } from '../base'
 import type { SnapshotHead } from '../machine'
@@ -10,10 +10,14 @@ import type { SnapshotChunk } from './messages'
 import type { IncomingSnapshot, RaftState } from './state'
 import type { LogBase } from './types'
 
-export const baseOf = (head: SnapshotHead): LogBase => present(decodeSnapshotMeta(head.index, head.meta), 'the head of a snapshot was checked when it came')
+export const baseOf = (head: SnapshotHead): LogBase =>
+  present(decodeSnapshotMeta(head.index, head.meta), 'the head of a snapshot was checked when it came')
 
 const isSame = (one: SnapshotHead, other: SnapshotHead): boolean =>
-  one.index === other.index && one.stateHash === other.stateHash && one.stateBytes === other.stateBytes && one.chunks === other.chunks
+  one.index === other.index &&
+  one.stateHash === other.stateHash &&
+  one.stateBytes === other.stateBytes &&
+  one.chunks === other.chunks
 
 export function receiveSnapshotChunk(state: RaftState, from: string, message: SnapshotChunk): void {
   followLeader(state, from)
@@ -25,7 +29,8 @@ export function receiveSnapshotChunk(state: RaftState, from: string, message: Sn
   }
   const { log } = state
   const isOld = head.index <= log.committed
-  // The log may hold the last entry of the snapshot already: then all before it agrees with the leader's (Log Matching).
+  // The log may hold the last entry of the snapshot already: then all before it agrees with the leader's (Log
+  // Matching).
   if (isOld || log.term(head.index) === baseOf(head).term) {
     state.incoming = null
     if (!isOld) log.commitTo(head.index)

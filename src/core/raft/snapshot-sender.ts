@@ -1,7 +1,7 @@
 /**
- * Snapshots to followers that lack what the log no longer holds. One chunk is under way at a time; each answer names the chunk that the
- * follower wants next, so a restart of either side goes on by itself. A chunk that stays without answer is sent again after an election
- * timeout: no follower is left waiting for ever.
+ * Snapshots to followers that lack what the log no longer holds. One chunk is under way at a time; each answer names
+ * the chunk that the follower wants next, so a restart of either side goes on by itself. A chunk that stays without
+ * answer is sent again after an election timeout: no follower is left waiting for ever.
  */
 import { present } from '../base'
 import type { SnapshotHead } from '../machine'
@@ -63,8 +63,8 @@ export function tickSnapshot(state: RaftState, progress: Progress, snapshot: Out
 }
 
 /**
- * The follower has acknowledged entries: back to sending the log, where that holds what follows. Where it has let go of that meanwhile, the
- * snapshot that the follower has by now helps it no further: it needs a newer one.
+ * The follower has acknowledged entries: back to sending the log, where that holds what follows. Where it has let go of
+ * that meanwhile, the snapshot that the follower has by now helps it no further: it needs a newer one.
  */
 export function leaveSnapshot(state: RaftState, progress: Progress): void {
   const { snapshot, match } = progress

@@ -1,6 +1,14 @@
 /** The state of one member and the changes of role and term; the files beside this one act on it. */
 import { assert, Inflights } from '../base'
-import { EPOCHS_RISE, INDEXES_RISE, Reach, type ControlOutcome, type ReceivedSnapshot, type RefusedProposal, type SnapshotHead } from '../machine'
+import {
+  EPOCHS_RISE,
+  INDEXES_RISE,
+  Reach,
+  type ControlOutcome,
+  type ReceivedSnapshot,
+  type RefusedProposal,
+  type SnapshotHead,
+} from '../machine'
 import type { Quorum } from '../quorum'
 import { everyone, memberOf, quorumOf, toClaims, toConfiguration, type Member } from './configuration'
 import type { PlacedConfiguration } from './configurations'
@@ -11,7 +19,15 @@ import { LogAges, ReadRounds, RemoteReads } from '../log'
 import type { Message } from './messages'
 import { Progress } from './progress'
 import type {
-  HardState, LogBase, Outgoing, PlacedProposal, RaftConfig, RaftEvent, RaftRole, RecoveredLog, SafeReads,
+  HardState,
+  LogBase,
+  Outgoing,
+  PlacedProposal,
+  RaftConfig,
+  RaftEvent,
+  RaftRole,
+  RecoveredLog,
+  SafeReads,
 } from './types'
 
 const NO_DATA = new Uint8Array(0)
@@ -96,7 +112,10 @@ export class RaftState {
   base: LogBase | null = null
   /** The largest commit index that a leader was heard to have. */
   leaderCommit = 0
-  /** A leader sent other entries than those that were committed here. That holds until the commit index moves on, as by its snapshot. */
+  /**
+   * A leader sent other entries than those that were committed here. That holds until the commit index moves on, as by
+   * its snapshot.
+   */
   contradicted: { readonly by: string; readonly committed: number } | null = null
   /** In force is a configuration without this node that was in one before: to be told once it is committed. */
   isRemovalPending = false
@@ -105,7 +124,10 @@ export class RaftState {
   sendNow: Outgoing[] = []
   sendWhenDurable: Outgoing[] = []
   safeReads: SafeReads[] = []
-  /** Reads asked of this node since its start, and for those that became safe in this turn and in the last how many there were. */
+  /**
+   * Reads asked of this node since its start, and for those that became safe in this turn and in the last how many
+   * there were.
+   */
   readsAsked = 0
   serving: ServedReads[] = []
   served: readonly ServedReads[] = []
@@ -121,7 +143,12 @@ export class RaftState {
   constructor(config: RaftConfig, recovered: RecoveredLog) {
     this.config = config
     this.id = config.nodeId
-    this.log = new RaftLog(recovered, { index: 0, configuration: toConfiguration(config.members) }, config.reader, config.limits.logWindowBytesMax)
+    this.log = new RaftLog(
+      recovered,
+      { index: 0, configuration: toConfiguration(config.members) },
+      config.reader,
+      config.limits.logWindowBytesMax,
+    )
     this.remoteReads = new RemoteReads(config.random)
     this.forwarded = new ForwardedProposals(config.random)
     this.terms = new Reach(recovered.hardState.term, EPOCHS_RISE)
@@ -263,13 +290,15 @@ export class RaftState {
       progress.isWitness = member.kind === 'witness'
     }
     for (const progress of this.peers.values()) {
-      if (!present.has(progress.id)) progress.departsAtTick ??= this.ticks + DEPARTURE_TIMEOUTS * this.config.electionTicks
+      if (!present.has(progress.id))
+        progress.departsAtTick ??= this.ticks + DEPARTURE_TIMEOUTS * this.config.electionTicks
     }
   }
 
   /** Once: a configuration without this node is committed, as far as it was told. */
   tellRemoval(): void {
-    if (!this.isRemovalPending || this.placed.index > this.log.committed || this.log.committed < this.leaderCommit) return
+    if (!this.isRemovalPending || this.placed.index > this.log.committed || this.log.committed < this.leaderCommit)
+      return
     this.isRemovalPending = false
     this.#wasMember = false
     this.events.push({ kind: 'removed', index: this.placed.index })
@@ -294,7 +323,8 @@ export class RaftState {
   #leaveOffice(): void {
     this.droppedReads.push(...this.reads.drop())
     if (this.transfer !== null) this.transfer.isSteppedDown = true
-    if (this.changeToken !== 0) this.controls.push({ token: this.changeToken, outcome: { kind: 'unknown', why: 'leadership-lost' } })
+    if (this.changeToken !== 0)
+      this.controls.push({ token: this.changeToken, outcome: { kind: 'unknown', why: 'leadership-lost' } })
     this.changeToken = 0
   }
 
@@ -321,7 +351,9 @@ export class RaftState {
     this.succession = null
     this.#dropAsked('leadership-lost')
     if (leaderId !== null && this.transfer?.isSteppedDown === true) {
-      this.endTransfer(leaderId === this.transfer.target ? { kind: 'done' } : { kind: 'unknown', why: 'leadership-lost' })
+      this.endTransfer(
+        leaderId === this.transfer.target ? { kind: 'done' } : { kind: 'unknown', why: 'leadership-lost' },
+      )
     }
     this.events.push({ kind: 'leader-changed', leaderId, term: this.term })
   }

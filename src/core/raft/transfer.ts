@@ -1,4 +1,6 @@
-/** Handing leadership to another voter (thesis, section 3.10): bring it level, then tell it to stand without waiting. */
+/**
+ * Handing leadership to another voter (thesis, section 3.10): bring it level, then tell it to stand without waiting.
+ */
 import { memberOf, type Member } from './configuration'
 import { stand } from './election'
 import type { TimeoutNow } from './messages'
@@ -8,7 +10,8 @@ import type { RaftState } from './state'
 export function transferLeadership(state: RaftState, token: number, to: string | null): void {
   const refuse = (code: 'no-such-member' | 'not-a-voter' | 'not-ready' | 'change-in-flight', message: string): void =>
     void state.controls.push({ token, outcome: { kind: 'refused', code, message } })
-  if (state.role !== 'leader') return void state.controls.push({ token, outcome: { kind: 'not-leader', leaderId: state.leaderId } })
+  if (state.role !== 'leader')
+    return void state.controls.push({ token, outcome: { kind: 'not-leader', leaderId: state.leaderId } })
   const target = to ?? (preferred(state) ?? mostUpToDate(state))?.id ?? null
   if (target === null) return refuse('not-ready', 'No other voter that could lead was heard of lately.')
   if (target === state.id) return void state.controls.push({ token, outcome: { kind: 'done' } })
@@ -16,7 +19,8 @@ export function transferLeadership(state: RaftState, token: number, to: string |
   if (member === undefined) return refuse('no-such-member', `${target} is no member.`)
   if (member.kind !== 'voter') return refuse('not-a-voter', `${target} is a ${member.kind} and cannot lead.`)
   if (state.transfer?.target === target) return void state.transfer.tokens.push(token)
-  if (state.transfer !== null) return refuse('change-in-flight', `Leadership is being handed to ${state.transfer.target}.`)
+  if (state.transfer !== null)
+    return refuse('change-in-flight', `Leadership is being handed to ${state.transfer.target}.`)
   state.transfer = { target, tokens: [token], startedAtTick: state.ticks, isToldToStand: false, isSteppedDown: false }
   continueTransfer(state)
 }
@@ -26,11 +30,18 @@ const canLead = (member: Member | undefined): boolean => member?.kind === 'voter
 /** Other voters that were heard of lately. */
 function* successors(state: RaftState): Generator<Progress> {
   for (const progress of state.peers.values()) {
-    if (progress.wasHeard(state.ticks, state.config.electionTicks) && canLead(memberOf(state.placed.configuration, progress.id))) yield progress
+    if (
+      progress.wasHeard(state.ticks, state.config.electionTicks) &&
+      canLead(memberOf(state.placed.configuration, progress.id))
+    )
+      yield progress
   }
 }
 
-/** That of the highest priority, where one has any and is so close behind that it can be brought level; what is in flight to it says nothing against it. */
+/**
+ * That of the highest priority, where one has any and is so close behind that it can be brought level; what is in
+ * flight to it says nothing against it.
+ */
 function preferred(state: RaftState): Progress | undefined {
   const { promoteWithinEntries } = state.config.options
   let best: Progress | undefined
@@ -45,7 +56,9 @@ function preferred(state: RaftState): Progress | undefined {
 function mostUpToDate(state: RaftState): Progress | undefined {
   let best: Progress | undefined
   for (const progress of successors(state)) {
-    const isBetter = best === undefined || progress.match > best.match ||
+    const isBetter =
+      best === undefined ||
+      progress.match > best.match ||
       (progress.match === best.match && state.priorityOf(progress.id) > state.priorityOf(best.id))
     if (isBetter) best = progress
   }
@@ -72,7 +85,11 @@ export function tickTransfer(state: RaftState): void {
   const { transfer } = state
   if (transfer === null || state.ticks - transfer.startedAtTick < state.config.electionTicks) return
   if (transfer.isToldToStand || transfer.isSteppedDown) return state.endTransfer({ kind: 'unknown', why: 'timed-out' })
-  state.endTransfer({ kind: 'refused', code: 'not-ready', message: `${transfer.target} did not catch up within an election timeout.` })
+  state.endTransfer({
+    kind: 'refused',
+    code: 'not-ready',
+    message: `${transfer.target} did not catch up within an election timeout.`,
+  })
 }
 
 /** A leader that is no voter any more leaves office, and names who is most up to date (thesis, section 4.2.2). */

@@ -1,11 +1,21 @@
 /**
  * The words of the Raft machine (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014;
- * Ongaro's thesis for pre-vote, check-quorum, ReadIndex, membership and leadership transfer). Indexes and terms are safe integers
- * that start at 1; 0 is the place before the log. Messages are in messages.ts.
+ * Ongaro's thesis for pre-vote, check-quorum, ReadIndex, membership and leadership transfer). Indexes and terms are
+ * safe integers that start at 1; 0 is the place before the log. Messages are in messages.ts.
  */
 import type { Random } from '../base'
 import type { Entry, LogReader } from '../log'
-import type { Control, ControlOutcome, MachineEvent, MachineLimits, ReceivedSnapshot, RefusedProposal, SafeReads, SnapshotHead, SnapshotSource } from '../machine'
+import type {
+  Control,
+  ControlOutcome,
+  MachineEvent,
+  MachineLimits,
+  ReceivedSnapshot,
+  RefusedProposal,
+  SafeReads,
+  SnapshotHead,
+  SnapshotSource,
+} from '../machine'
 import type { MemberClaim } from '../observation'
 import type { Configuration } from './configuration'
 import type { Message } from './messages'
@@ -21,7 +31,10 @@ export interface HardState {
   readonly commit: number
 }
 
-/** Where a log begins: everything up to `index`, whose entry was of `term`, is in a snapshot, with the configuration as of there. */
+/**
+ * Where a log begins: everything up to `index`, whose entry was of `term`, is in a snapshot, with the configuration as
+ * of there.
+ */
 export interface LogBase {
   readonly index: number
   readonly term: number
@@ -54,8 +67,12 @@ export interface PersistEffect {
   readonly completion: WriteCompletion
 }
 
-export type RaftEvent = Extract<MachineEvent, { kind: 'term-changed' | 'leader-changed' | 'members-changed' | 'removed' | 'forgot' | 'misbehaviour' }> |
-  { readonly kind: 'role-changed'; readonly role: RaftRole; readonly term: number; readonly why: string }
+export type RaftEvent =
+  | Extract<
+      MachineEvent,
+      { kind: 'term-changed' | 'leader-changed' | 'members-changed' | 'removed' | 'forgot' | 'misbehaviour' }
+    >
+  | { readonly kind: 'role-changed'; readonly role: RaftRole; readonly term: number; readonly why: string }
 
 /** A proposal that was forwarded, and where the leader says that it put it. */
 export interface PlacedProposal {
@@ -98,7 +115,9 @@ export type RaftInput =
   | { readonly kind: 'control'; readonly token: number; readonly control: Control }
 
 export type ProposeAnswer =
-  /** The first `accepted` of the commands got indexes from `firstIndex` on; the rest met the limit of uncommitted bytes. */
+  /**
+   * The first `accepted` of the commands got indexes from `firstIndex` on; the rest met the limit of uncommitted bytes.
+   */
   | { readonly kind: 'appended'; readonly firstIndex: number; readonly term: number; readonly accepted: number }
   /** Sent on to the leader: each token comes back in `placed` or in `refused`. */
   | { readonly kind: 'forwarded' }
@@ -132,7 +151,9 @@ export interface RecoveredLog {
   readonly appliedIndex: number
   /** The first entry that storage holds; base + 1, or earlier where entries behind the snapshot were kept. */
   readonly firstIndex: number
-  /** The terms of the log as runs: each starts at `index` and lasts until the next. The first covers `firstIndex - 1`. */
+  /**
+   * The terms of the log as runs: each starts at `index` and lasts until the next. The first covers `firstIndex - 1`.
+   */
   readonly terms: readonly { readonly index: number; readonly term: number }[]
   /** The configurations in the log, oldest first. */
   readonly configurations: readonly { readonly index: number; readonly configuration: Configuration }[]

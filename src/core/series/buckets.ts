@@ -43,7 +43,9 @@ export function aggregateOf(times: Float64Array, values: Float64Array): Aggregat
     count += 1
     sum += value
   }
-  return count === 0 ? null : { fromMs: times[0] ?? 0, toMs: times[times.length - 1] ?? 0, minimum, maximum, last, count, sum }
+  return count === 0
+    ? null
+    : { fromMs: times[0] ?? 0, toMs: times[times.length - 1] ?? 0, minimum, maximum, last, count, sum }
 }
 
 /** Collects samples in any order, fastest in time order; NaN is no measurement and is left out. */
@@ -76,8 +78,11 @@ export class Buckets {
     const column = (pick: (bucket: Bucket) => number): number[] => this.found.map(pick)
     return {
       atMs: column((bucket) => this.originMs + bucket.index * this.stepMs),
-      minimum: column((bucket) => bucket.minimum), maximum: column((bucket) => bucket.maximum), last: column((bucket) => bucket.last),
-      count: column((bucket) => bucket.count), sum: column((bucket) => bucket.sum),
+      minimum: column((bucket) => bucket.minimum),
+      maximum: column((bucket) => bucket.maximum),
+      last: column((bucket) => bucket.last),
+      count: column((bucket) => bucket.count),
+      sum: column((bucket) => bucket.sum),
     }
   }
 
@@ -85,7 +90,15 @@ export class Buckets {
     return Math.floor((atMs - this.originMs) / this.stepMs)
   }
 
-  private merge(index: number, lastAtMs: number, minimum: number, maximum: number, last: number, count: number, sum: number): void {
+  private merge(
+    index: number,
+    lastAtMs: number,
+    minimum: number,
+    maximum: number,
+    last: number,
+    count: number,
+    sum: number,
+  ): void {
     const bucket = this.current?.index === index ? this.current : this.bucketAt(index)
     this.current = bucket
     if (minimum < bucket.minimum) bucket.minimum = minimum
@@ -111,7 +124,13 @@ export class Buckets {
       if (known?.index === index) return known
     }
     const fresh: Bucket = {
-      index, minimum: Number.POSITIVE_INFINITY, maximum: Number.NEGATIVE_INFINITY, last: 0, lastAtMs: Number.NEGATIVE_INFINITY, count: 0, sum: 0,
+      index,
+      minimum: Number.POSITIVE_INFINITY,
+      maximum: Number.NEGATIVE_INFINITY,
+      last: 0,
+      lastAtMs: Number.NEGATIVE_INFINITY,
+      count: 0,
+      sum: 0,
     }
     this.found.splice(at, 0, fresh)
     return fresh
@@ -130,7 +149,13 @@ export function stepFor(fromMs: number, toMs: number, pointsMax: number): number
 }
 
 /** At most `pointsMax` points of the range, each with the least, the greatest and the last value of its bucket. */
-export function downsample(times: Float64Array, values: Float64Array, fromMs: number, toMs: number, pointsMax: number): Rollup & { readonly stepMs: number } {
+export function downsample(
+  times: Float64Array,
+  values: Float64Array,
+  fromMs: number,
+  toMs: number,
+  pointsMax: number,
+): Rollup & { readonly stepMs: number } {
   const stepMs = stepFor(fromMs, toMs, pointsMax)
   const buckets = new Buckets(Math.floor(fromMs / stepMs) * stepMs, stepMs)
   for (let i = 0; i < times.length; i += 1) {

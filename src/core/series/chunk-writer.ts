@@ -34,8 +34,13 @@ export class ChunkWriter {
     let ordered = true
     for (let i = 1; i < times.length && ordered; i += 1) ordered = (times[i] ?? 0) >= (times[i - 1] ?? 0)
     if (ordered) return { times, values }
-    const order = Array.from(times.keys()).sort((left, right) => (times[left] ?? 0) - (times[right] ?? 0) || left - right)
-    return { times: Float64Array.from(order, (i) => times[i] ?? 0), values: Float64Array.from(order, (i) => values[i] ?? 0) }
+    const order = Array.from(times.keys()).sort(
+      (left, right) => (times[left] ?? 0) - (times[right] ?? 0) || left - right,
+    )
+    return {
+      times: Float64Array.from(order, (i) => times[i] ?? 0),
+      values: Float64Array.from(order, (i) => values[i] ?? 0),
+    }
   }
 
   /** The two columns as bytes; the writer is empty afterwards. */

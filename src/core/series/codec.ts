@@ -1,4 +1,6 @@
-/** Columns of times and of values as bytes, each by itself, so that series taken together can share one column of times. */
+/**
+ * Columns of times and of values as bytes, each by itself, so that series taken together can share one column of times.
+ */
 import { assert } from '../base'
 import { BitReader, BitWriter } from './bits'
 import { readRice, RICE_MAGNITUDE_MAX, writeRice } from './rice'
@@ -79,7 +81,8 @@ function readWholes(reader: BitReader, count: number, bySlope: boolean): Float64
 function allSame(values: Float64Array): boolean {
   const view = new DataView(values.buffer, values.byteOffset, values.byteLength)
   const [high, low] = [view.getUint32(0), view.getUint32(4)]
-  for (let at = 8; at < view.byteLength; at += 8) if (view.getUint32(at) !== high || view.getUint32(at + 4) !== low) return false
+  for (let at = 8; at < view.byteLength; at += 8)
+    if (view.getUint32(at) !== high || view.getUint32(at + 4) !== low) return false
   return true
 }
 
@@ -90,7 +93,10 @@ function begin(kind: number, count: number): BitWriter {
   return writer
 }
 
-/** The least scale at which all values are whole; null where there is none. The first values decide which are worth a full try. */
+/**
+ * The least scale at which all values are whole; null where there is none. The first values decide which are worth a
+ * full try.
+ */
 function scaled(values: Float64Array): { whole: Float64Array; scale: number } | null {
   const probe = values.subarray(0, 16)
   for (const scale of [0, ...SCALES]) {
@@ -151,7 +157,8 @@ export function decodeValues(bytes: Uint8Array): Float64Array | null {
 
 /** Times in whole milliseconds, in any order (in order they are smaller). */
 export function encodeTimes(times: Float64Array): Uint8Array {
-  for (const time of times) assert(Number.isSafeInteger(time) && Math.abs(time) <= WHOLE_MAX, 'a time is a whole number of milliseconds')
+  for (const time of times)
+    assert(Number.isSafeInteger(time) && Math.abs(time) <= WHOLE_MAX, 'a time is a whole number of milliseconds')
   return encodeValues(times)
 }
 

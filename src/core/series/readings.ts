@@ -11,10 +11,12 @@ const LIMITS = {
 } as const
 
 /** Three digits: more are noise, which history would have to keep. */
-export const rounded = (value: number | null): Measured<number> => (value === null || !Number.isFinite(value) ? unknown('not-measured') : Number(value.toPrecision(3)))
+export const rounded = (value: number | null): Measured<number> =>
+  value === null || !Number.isFinite(value) ? unknown('not-measured') : Number(value.toPrecision(3))
 
 /** Of all offsets that a clock may have, the one nearest to none. */
-export const provenOffsetMs = (lowestMs: number, highestMs: number): number => Math.trunc(Math.max(lowestMs, Math.min(0, highestMs))) + 0
+export const provenOffsetMs = (lowestMs: number, highestMs: number): number =>
+  Math.trunc(Math.max(lowestMs, Math.min(0, highestMs))) + 0
 
 interface Flushes {
   readonly fromMs: number
@@ -29,7 +31,9 @@ export class SustainedFlushes {
 
   /** Returns the lowest median among the newest readings; null if too little was flushed to say. */
   after(reading: Flushes): number | null {
-    this.newestFirst = [reading, ...this.newestFirst].filter(({ toMs, count }) => count > 0 && reading.toMs - toMs < LIMITS.flushesKeptMs)
+    this.newestFirst = [reading, ...this.newestFirst].filter(
+      ({ toMs, count }) => count > 0 && reading.toMs - toMs < LIMITS.flushesKeptMs,
+    )
     let [flushes, spanMs, lowestMs] = [0, 0, Infinity]
     for (const { fromMs, toMs, count, medianMs } of this.newestFirst) {
       flushes += count
@@ -46,7 +50,9 @@ export class HourCount {
 
   /** Adds `count`, and returns the sum of the last hour. */
   after(atMs: number, count: number): number {
-    this.rises = [...this.rises, { atMs, count }].filter((rise) => rise.count > 0 && atMs - rise.atMs < LIMITS.hourMs).slice(-LIMITS.risesKeptMax)
+    this.rises = [...this.rises, { atMs, count }]
+      .filter((rise) => rise.count > 0 && atMs - rise.atMs < LIMITS.hourMs)
+      .slice(-LIMITS.risesKeptMax)
     return this.rises.reduce((sum, rise) => sum + rise.count, 0)
   }
 }

@@ -69,7 +69,8 @@ function writeBlock(writer: BitWriter, values: Float64Array, from: number, to: n
 /** Each value a whole number of magnitude RICE_MAGNITUDE_MAX at most. */
 export function writeRice(writer: BitWriter, values: Float64Array): void {
   const folded = values.map(zigzag)
-  for (let from = 0; from < folded.length; from += BLOCK) writeBlock(writer, folded, from, Math.min(folded.length, from + BLOCK))
+  for (let from = 0; from < folded.length; from += BLOCK)
+    writeBlock(writer, folded, from, Math.min(folded.length, from + BLOCK))
 }
 
 /** Reads `count` values; null where the bits end too early or make no sense. */
@@ -84,7 +85,9 @@ export function readRice(reader: BitReader, count: number): Float64Array | null 
     const to = Math.min(count, from + BLOCK)
     for (let i = from; i < to; i += 1) {
       const quotient = reader.readUnary(ESCAPE_ONES)
-      values[i] = unzigzag(quotient === ESCAPE_ONES ? reader.readWide(FULL_BITS) : quotient * unit + reader.readWide(parameter))
+      values[i] = unzigzag(
+        quotient === ESCAPE_ONES ? reader.readWide(FULL_BITS) : quotient * unit + reader.readWide(parameter),
+      )
     }
     if (reader.overrun) return null
   }

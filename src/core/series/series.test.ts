@@ -1,7 +1,16 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { seededRandom } from '../base'
-import { aggregateOf, ChunkWriter, decodeTimes, decodeValues, downsample, encodeTimes, encodeValues, rollup } from './index'
+import {
+  aggregateOf,
+  ChunkWriter,
+  decodeTimes,
+  decodeValues,
+  downsample,
+  encodeTimes,
+  encodeValues,
+  rollup,
+} from './index'
 
 const bits = (values: ArrayLike<number>): bigint[] => {
   const view = new DataView(new ArrayBuffer(8))
@@ -19,24 +28,46 @@ const roundTrip = (values: readonly number[]): void => {
 describe('values come back to the bit', () => {
   test('any floats', () => {
     fc.assert(fc.property(fc.array(fc.double()), roundTrip), { numRuns: 500 })
-    fc.assert(fc.property(fc.array(fc.oneof(fc.double(), fc.constantFrom(0, -0, Number.NaN, Infinity, -Infinity, 5e-324, Number.MAX_VALUE)), { maxLength: 200 }), roundTrip))
+    fc.assert(
+      fc.property(
+        fc.array(
+          fc.oneof(fc.double(), fc.constantFrom(0, -0, Number.NaN, Infinity, -Infinity, 5e-324, Number.MAX_VALUE)),
+          { maxLength: 200 },
+        ),
+        roundTrip,
+      ),
+    )
   })
   test('whole numbers of any size', () => {
-    fc.assert(fc.property(fc.array(fc.oneof(fc.integer(), fc.maxSafeInteger(), fc.integer({ min: -3, max: 3 })), { maxLength: 200 }), roundTrip), { numRuns: 500 })
+    fc.assert(
+      fc.property(
+        fc.array(fc.oneof(fc.integer(), fc.maxSafeInteger(), fc.integer({ min: -3, max: 3 })), { maxLength: 200 }),
+        roundTrip,
+      ),
+      { numRuns: 500 },
+    )
   })
   test('decimals, and a constant', () => {
-    fc.assert(fc.property(fc.array(fc.integer({ min: -1e9, max: 1e9 })), fc.constantFrom(10, 100, 1_000, 1e6), (numbers, scale) => roundTrip(numbers.map((each) => each / scale))))
+    fc.assert(
+      fc.property(
+        fc.array(fc.integer({ min: -1e9, max: 1e9 })),
+        fc.constantFrom(10, 100, 1_000, 1e6),
+        (numbers, scale) => roundTrip(numbers.map((each) => each / scale)),
+      ),
+    )
     roundTrip([0, -0, 1])
     for (const value of [0, -0, Number.NaN, 1.5, -7]) roundTrip(Array.from({ length: 100 }, () => value))
   })
   test('counters that run, jump and start over', () => {
     const random = seededRandom(7)
     let counter = 0
-    roundTrip(Array.from({ length: 5_000 }, () => {
-      const fate = random.next()
-      counter = fate < 0.01 ? 0 : fate < 0.02 ? counter + 1e12 : counter + random.integer(0, 200)
-      return counter
-    }))
+    roundTrip(
+      Array.from({ length: 5_000 }, () => {
+        const fate = random.next()
+        counter = fate < 0.01 ? 0 : fate < 0.02 ? counter + 1e12 : counter + random.integer(0, 200)
+        return counter
+      }),
+    )
   })
 })
 
@@ -57,10 +88,13 @@ describe('size', () => {
 
 describe('damage', () => {
   test('any bytes at all decode to something or to null', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
-      const decoded = decodeValues(bytes)
-      expect(decoded === null || decoded instanceof Float64Array).toBe(true)
-    }), { numRuns: 2_000 })
+    fc.assert(
+      fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
+        const decoded = decodeValues(bytes)
+        expect(decoded === null || decoded instanceof Float64Array).toBe(true)
+      }),
+      { numRuns: 2_000 },
+    )
   })
   test('a chunk cut short is null', () => {
     const whole = encodeValues(Float64Array.from({ length: 300 }, (_, i) => Math.sin(i)))
@@ -69,37 +103,74 @@ describe('damage', () => {
 })
 
 describe('chunks and buckets', () => {
-  const sample = fc.record({ at: fc.integer({ min: 0, max: 100_000 }), value: fc.double({ noNaN: true, min: -1e6, max: 1e6 }) })
+  const sample = fc.record({
+    at: fc.integer({ min: 0, max: 100_000 }),
+    value: fc.double({ noNaN: true, min: -1e6, max: 1e6 }),
+  })
 
   test('a writer gives back its samples in time order', () => {
-    fc.assert(fc.property(fc.array(sample, { maxLength: 300 }), (samples) => {
-      const writer = new ChunkWriter()
-      for (const { at, value } of samples) writer.append(at, value)
-      const sealed = writer.seal()
-      const ordered = [...samples].sort((left, right) => left.at - right.at)
-      expect(Array.from(decodeTimes(sealed.times) ?? [])).toEqual(ordered.map(({ at }) => at))
-      expect(bits(decodeValues(sealed.values) ?? [])).toEqual(bits(ordered.map(({ value }) => value)))
-      expect(writer.count).toBe(0)
-    }))
+    fc.assert(
+      fc.property(fc.array(sample, { maxLength: 300 }), (samples) => {
+        const writer = new ChunkWriter()
+        for (const { at, value } of samples) writer.append(at, value)
+        const sealed = writer.seal()
+        const ordered = [...samples].sort((left, right) => left.at - right.at)
+        expect(Array.from(decodeTimes(sealed.times) ?? [])).toEqual(ordered.map(({ at }) => at))
+        expect(bits(decodeValues(sealed.values) ?? [])).toEqual(bits(ordered.map(({ value }) => value)))
+        expect(writer.count).toBe(0)
+      }),
+    )
   })
 
   test('downsampling keeps extremes, never exceeds the points asked for, and leaves gaps empty', () => {
-    fc.assert(fc.property(fc.array(sample, { minLength: 1, maxLength: 300 }), fc.integer({ min: 2, max: 50 }), (samples, pointsMax) => {
-      const ordered = [...samples].sort((left, right) => left.at - right.at)
-      const points = downsample(Float64Array.from(ordered, ({ at }) => at), Float64Array.from(ordered, ({ value }) => value), 0, 100_000, pointsMax)
-      const values = ordered.map(({ value }) => value)
-      expect(points.atMs.length).toBeLessThanOrEqual(pointsMax)
-      expect(Math.min(...points.minimum)).toBe(Math.min(...values))
-      expect(Math.max(...points.maximum)).toBe(Math.max(...values))
-      expect(points.last.at(-1)).toBe(values.at(-1))
-      expect(points.count.reduce((sum, count) => sum + count, 0)).toBe(values.length)
-      for (const at of points.atMs) expect(ordered.some((each) => each.at >= at && each.at < at + points.stepMs)).toBe(true)
-    }))
+    fc.assert(
+      fc.property(
+        fc.array(sample, { minLength: 1, maxLength: 300 }),
+        fc.integer({ min: 2, max: 50 }),
+        (samples, pointsMax) => {
+          const ordered = [...samples].sort((left, right) => left.at - right.at)
+          const points = downsample(
+            Float64Array.from(ordered, ({ at }) => at),
+            Float64Array.from(ordered, ({ value }) => value),
+            0,
+            100_000,
+            pointsMax,
+          )
+          const values = ordered.map(({ value }) => value)
+          expect(points.atMs.length).toBeLessThanOrEqual(pointsMax)
+          expect(Math.min(...points.minimum)).toBe(Math.min(...values))
+          expect(Math.max(...points.maximum)).toBe(Math.max(...values))
+          expect(points.last.at(-1)).toBe(values.at(-1))
+          expect(points.count.reduce((sum, count) => sum + count, 0)).toBe(values.length)
+          for (const at of points.atMs)
+            expect(ordered.some((each) => each.at >= at && each.at < at + points.stepMs)).toBe(true)
+        },
+      ),
+    )
   })
 
   test('a rollup by hand', () => {
-    const { atMs, minimum, maximum, last, count, sum } = rollup(Float64Array.of(0, 400, 900, 3_100), Float64Array.of(5, 1, 3, 7), 1_000)
-    expect([atMs, minimum, maximum, last, count, sum]).toEqual([[0, 3_000], [1, 7], [5, 7], [3, 7], [3, 1], [9, 7]])
-    expect(aggregateOf(Float64Array.of(5, 9), Float64Array.of(2, 4))).toEqual({ fromMs: 5, toMs: 9, minimum: 2, maximum: 4, last: 4, count: 2, sum: 6 })
+    const { atMs, minimum, maximum, last, count, sum } = rollup(
+      Float64Array.of(0, 400, 900, 3_100),
+      Float64Array.of(5, 1, 3, 7),
+      1_000,
+    )
+    expect([atMs, minimum, maximum, last, count, sum]).toEqual([
+      [0, 3_000],
+      [1, 7],
+      [5, 7],
+      [3, 7],
+      [3, 1],
+      [9, 7],
+    ])
+    expect(aggregateOf(Float64Array.of(5, 9), Float64Array.of(2, 4))).toEqual({
+      fromMs: 5,
+      toMs: 9,
+      minimum: 2,
+      maximum: 4,
+      last: 4,
+      count: 2,
+      sum: 6,
+    })
   })
 })

@@ -1,6 +1,6 @@
 /**
- * Floats as the XOR with the one before (Pelkonen et al., Gorilla, VLDB 2015, section 4.1.2). Keeps every bit pattern, NaN
- * payloads and the sign of zero included.
+ * Floats as the XOR with the one before (Pelkonen et al., Gorilla, VLDB 2015, section 4.1.2). Keeps every bit pattern,
+ * NaN payloads and the sign of zero included.
  */
 import type { BitReader, BitWriter } from './bits'
 
@@ -17,7 +17,8 @@ function wordsOf(values: Float64Array): Uint32Array {
 
 const leadingZeros = (high: number, low: number): number => (high === 0 ? 32 + Math.clz32(low) : Math.clz32(high))
 const trailingZeros32 = (word: number): number => 31 - Math.clz32(word & -word)
-const trailingZeros = (high: number, low: number): number => (low === 0 ? 32 + trailingZeros32(high) : trailingZeros32(low))
+const trailingZeros = (high: number, low: number): number =>
+  low === 0 ? 32 + trailingZeros32(high) : trailingZeros32(low)
 
 /** Writes bits `from` (counted from the most significant of 64) over `length`. */
 function writeSlice(writer: BitWriter, high: number, low: number, from: number, length: number): void {

@@ -34,7 +34,9 @@ export class MemoryCluster {
 
   /** A request takes 1 ms to its group, and the answer 1 ms back. */
   readonly reach: Reach = {
-    ask: (ask, withinMs, done) => { this.#deliver(ask, this.nowMs + withinMs, done) },
+    ask: (ask, withinMs, done) => {
+      this.#deliver(ask, this.nowMs + withinMs, done)
+    },
     after: (ms, fire) => {
       const atMs = this.nowMs + ms
       this.#timers.splice(this.#timers.findLastIndex((timer) => timer.atMs <= atMs) + 1, 0, { atMs, fire })
@@ -73,7 +75,9 @@ export class MemoryCluster {
       const reply = this.answer(ask)
       this.asked.push(ask)
       this.onAsked(ask)
-      this.reach.after(1, () => { done({ kind: 'answered', reply, repeated: false, by: 'n1' }) })
+      this.reach.after(1, () => {
+        done({ kind: 'answered', reply, repeated: false, by: 'n1' })
+      })
     })
   }
 
@@ -87,9 +91,18 @@ export class MemoryCluster {
   }
 
   /** Sends one operation without a session, at once. A new client sends it, unless one is named. */
-  operate(group: number, operation: SingleOperation, clientId = (++this.#clients).toString(16).padStart(16, '0')): Reply {
+  operate(
+    group: number,
+    operation: SingleOperation,
+    clientId = (++this.#clients).toString(16).padStart(16, '0'),
+  ): Reply {
     const place = this.query(group, { kind: 'place' })
-    const command = encodeCommand({ kind: 'once', clientId, after: place.kind === 'number' ? place.value : 0, operation })
+    const command = encodeCommand({
+      kind: 'once',
+      clientId,
+      after: place.kind === 'number' ? place.value : 0,
+      operation,
+    })
     return present(decodeReply(this.machine(group).apply(command)), 'a reply can be read')
   }
 
@@ -108,8 +121,10 @@ export class MemoryCluster {
     const host: MoveHost = {
       limits,
       table: () => this.table,
-      report: (progress) => { this.progress = progress },
-      * hasSpace(group) {
+      report: (progress) => {
+        this.progress = progress
+      },
+      *hasSpace(group) {
         yield* []
         return !full.has(group)
       },

@@ -1,13 +1,29 @@
-/** The first bytes of the commands and queries that shards add to those of core/statemachine, and what their forms share. */
+/**
+ * The first bytes of the commands and queries that shards add to those of core/statemachine, and what their forms
+ * share.
+ */
 import type { ByteReader } from '../base'
 import type { SlotRanges } from '../observation'
 import { parseSlots } from './slots'
 
 /** These numbers are the format. */
-export const CODES = { table: 32, step: 33, status: 34, page: 35, sizes: 36, ownedScan: 37, ledgerOfMembers: 63, ledger: 96 } as const
+export const CODES = {
+  table: 32,
+  step: 33,
+  status: 34,
+  page: 35,
+  sizes: 36,
+  ownedScan: 37,
+  ledgerOfMembers: 63,
+  ledger: 96,
+} as const
 
-/** A client must not send these commands: they change the table, are steps of a move, or are those that leaders take for transactions and sagas. */
-export const isForMembersOnly = (command: Uint8Array): boolean => command[0] === CODES.table || command[0] === CODES.step || command[0] === CODES.ledgerOfMembers
+/**
+ * A client must not send these commands: they change the table, are steps of a move, or are those that leaders take for
+ * transactions and sagas.
+ */
+export const isForMembersOnly = (command: Uint8Array): boolean =>
+  command[0] === CODES.table || command[0] === CODES.step || command[0] === CODES.ledgerOfMembers
 
 /** Reads one byte as a place in `choices`, which must not be empty. */
 export function readChoice<Choice>(reader: ByteReader, choices: readonly Choice[]): Choice {

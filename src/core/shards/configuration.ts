@@ -1,7 +1,20 @@
-/** The state machine of the configuration group: sessions, locks and the table. It keeps no data, and says which group does. */
+/**
+ * The state machine of the configuration group: sessions, locks and the table. It keeps no data, and says which group
+ * does.
+ */
 import type { ByteReader, ByteWriter } from '../base'
 import type { ShardTable } from '../observation'
-import { BARE, encodeReply, keysOf, ReplicatedMachine, type Extension, type Fingerprint, type Operation, type Query, type SessionLimits } from '../statemachine'
+import {
+  BARE,
+  encodeReply,
+  keysOf,
+  ReplicatedMachine,
+  type Extension,
+  type Fingerprint,
+  type Operation,
+  type Query,
+  type SessionLimits,
+} from '../statemachine'
 import { CODES } from './codes'
 import { slotOf } from './slots'
 import { ownerOf } from './table'
@@ -28,7 +41,7 @@ class Configuration implements Extension {
 
   refuse(operation: Operation): Uint8Array | null {
     if (operation.kind === 'acquire' || operation.kind === 'release') return null
-    return this.#moved(operation.kind === 'transact' ? keysOf(operation.transaction)[0] ?? '' : operation.key)
+    return this.#moved(operation.kind === 'transact' ? (keysOf(operation.transaction)[0] ?? '') : operation.key)
   }
 
   answer(query: Query): Uint8Array | null {

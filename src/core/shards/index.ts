@@ -6,9 +6,26 @@ export * from './procedure'
 export { ShardMachine } from './shard'
 export { decodeSizes, SIZES_QUERY, type SlotSize } from './shard-queries'
 export * from './slots'
-export { boundOf, firstTable, groupOf, GROUPS_MAX, isPlanRunning, isRemovalOpen, isUnfinished, membersOf, ownerOf } from './table'
+export {
+  boundOf,
+  firstTable,
+  groupOf,
+  GROUPS_MAX,
+  isPlanRunning,
+  isRemovalOpen,
+  isUnfinished,
+  membersOf,
+  ownerOf,
+} from './table'
 export { changeTable, type PlanChange, type TableChange, type TableRefusal } from './table-changes'
-export { decodeChanged, decodeTable, decodeTableChange, encodeTable, encodeTableChange, TABLE_QUERY } from './table-codec'
+export {
+  decodeChanged,
+  decodeTable,
+  decodeTableChange,
+  encodeTable,
+  encodeTableChange,
+  TABLE_QUERY,
+} from './table-codec'
 export * from './client'
 export * from './sagas'
 export * from './transactions'

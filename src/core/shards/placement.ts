@@ -1,4 +1,6 @@
-/** Which nodes run which groups: different zones first, then equal numbers of replicas and of leaders, with few changes. */
+/**
+ * Which nodes run which groups: different zones first, then equal numbers of replicas and of leaders, with few changes.
+ */
 import { fail, ok, type Result } from '../base'
 import type { ShardEntry } from '../observation'
 
@@ -14,10 +16,16 @@ export interface ShardNode {
 
 export function checkNodes(nodes: readonly ShardNode[]): Result<undefined, 'bad-nodes'> {
   if (nodes.length < REPLICAS || nodes.length > NODES_MAX) {
-    return fail('bad-nodes', `A sharded cluster cannot have ${nodes.length} nodes.`, `Give it ${REPLICAS} to ${NODES_MAX} nodes.`)
+    return fail(
+      'bad-nodes',
+      `A sharded cluster cannot have ${nodes.length} nodes.`,
+      `Give it ${REPLICAS} to ${NODES_MAX} nodes.`,
+    )
   }
   const names = new Set(nodes.map(({ id }) => id).filter((id) => id !== '' && id.length <= NAME_CHARACTERS_MAX))
-  return names.size === nodes.length ? ok() : fail('bad-nodes', 'The name of a node is empty, too long or given twice.', 'Give each node a name of its own.')
+  return names.size === nodes.length
+    ? ok()
+    : fail('bad-nodes', 'The name of a node is empty, too long or given twice.', 'Give each node a name of its own.')
 }
 
 interface Seats {
@@ -27,11 +35,17 @@ interface Seats {
 }
 
 /** Sets `wanted` of the groups that may change, and `preferredLeader` of all. */
-export function placeGroups(groups: readonly ShardEntry[], nodes: readonly ShardNode[], mayChange: (group: ShardEntry) => boolean): readonly ShardEntry[] {
+export function placeGroups(
+  groups: readonly ShardEntry[],
+  nodes: readonly ShardNode[],
+  mayChange: (group: ShardEntry) => boolean,
+): readonly ShardEntry[] {
   const ids = nodes.map(({ id }) => id)
   const staying = groups.filter((group) => !group.isLeaving || mayChange(group))
   const seats = staying.map((group): Seats => ({
-    members: group.wanted.filter((id) => !mayChange(group) || ids.includes(id)), leader: group.preferredLeader, mayChange: mayChange(group),
+    members: group.wanted.filter((id) => !mayChange(group) || ids.includes(id)),
+    leader: group.preferredLeader,
+    mayChange: mayChange(group),
   }))
   spreadReplicas(seats, nodes)
   spreadLeaders(seats, ids)
@@ -50,11 +64,19 @@ export function cheapest<Item>(items: readonly Item[], costOf: (item: Item) => n
 function spreadReplicas(groups: readonly Seats[], nodes: readonly ShardNode[]): void {
   const zoneOf = new Map(nodes.map(({ id, zone }) => [id, zone === null ? `node ${id}` : `zone ${zone}`]))
   const loads = new Map(nodes.map(({ id }) => [id, groups.filter(({ members }) => members.includes(id)).length]))
-  const count = (id: string, more: number): void => { loads.set(id, (loads.get(id) ?? 0) + more) }
+  const count = (id: string, more: number): void => {
+    loads.set(id, (loads.get(id) ?? 0) + more)
+  }
   // A shared zone weighs more than any load.
-  const costBeside = (others: readonly string[]) => (id: string): number =>
-    (others.some((other) => zoneOf.get(other) === zoneOf.get(id)) ? groups.length + 1 : 0) + (loads.get(id) ?? 0)
-  const bestBeside = (others: readonly string[]): string => cheapest([...loads.keys()].filter((id) => !others.includes(id)), costBeside(others)) as string
+  const costBeside =
+    (others: readonly string[]) =>
+    (id: string): number =>
+      (others.some((other) => zoneOf.get(other) === zoneOf.get(id)) ? groups.length + 1 : 0) + (loads.get(id) ?? 0)
+  const bestBeside = (others: readonly string[]): string =>
+    cheapest(
+      [...loads.keys()].filter((id) => !others.includes(id)),
+      costBeside(others),
+    ) as string
 
   const changing = groups.filter(({ mayChange }) => mayChange)
   for (const { members } of changing) {
@@ -77,7 +99,10 @@ function spreadReplicas(groups: readonly Seats[], nodes: readonly ShardNode[]): 
   }
   // Each swap adds a zone to a group or lowers the sum of the squared loads, so the loop ends.
   for (;;) {
-    const best = cheapest(changing.flatMap(({ members }) => members.map((_, at) => swapAt(members, at))), ({ gain }) => -gain)
+    const best = cheapest(
+      changing.flatMap(({ members }) => members.map((_, at) => swapAt(members, at))),
+      ({ gain }) => -gain,
+    )
     if (best === undefined || best.gain <= 0) return
     best.make()
   }
@@ -86,15 +111,19 @@ function spreadReplicas(groups: readonly Seats[], nodes: readonly ShardNode[]): 
 function spreadLeaders(groups: readonly Seats[], ids: readonly string[]): void {
   const ledBy = (id: string): readonly Seats[] => groups.filter(({ leader }) => leader === id)
   for (const group of groups) {
-    if (!group.members.includes(group.leader)) group.leader = cheapest(group.members, (id) => ledBy(id).length) as string
+    if (!group.members.includes(group.leader))
+      group.leader = cheapest(group.members, (id) => ledBy(id).length) as string
   }
   /** Hands one group of `from` on, through other leaders if need be, to a node that leads at most `most`. */
   const handOn = (from: string, most: number, seen: Set<string>): boolean => {
-    const ways = ledBy(from).flatMap((group) => group.members.filter((id) => ids.includes(id) && !seen.has(id)).map((id) => ({ group, id })))
+    const ways = ledBy(from).flatMap((group) =>
+      group.members.filter((id) => ids.includes(id) && !seen.has(id)).map((id) => ({ group, id })),
+    )
     for (const { id } of ways) seen.add(id)
     const way = ways.find(({ id }) => ledBy(id).length <= most) ?? ways.find(({ id }) => handOn(id, most, seen))
     if (way) way.group.leader = way.id
     return way !== undefined
   }
-  for (let isChanging = true; isChanging;) isChanging = ids.some((id) => ledBy(id).length > 1 && handOn(id, ledBy(id).length - 2, new Set([id])))
+  for (let isChanging = true; isChanging;)
+    isChanging = ids.some((id) => ledBy(id).length > 1 && handOn(id, ledBy(id).length - 2, new Set([id])))
 }

@@ -23,7 +23,11 @@ export function encodeSizes(sizes: readonly SlotSize[]): Uint8Array {
 }
 
 export const decodeSizes = (reply: Uint8Array): readonly SlotSize[] | null =>
-  readWhole(reply, (reader) => (reader.byte() === CODES.sizes ? reader.list(() => ({ slot: reader.varint(), keys: reader.varint(), bytes: reader.varint() })) : null))
+  readWhole(reply, (reader) =>
+    reader.byte() === CODES.sizes
+      ? reader.list(() => ({ slot: reader.varint(), keys: reader.varint(), bytes: reader.varint() }))
+      : null,
+  )
 
 export type Scan = Extract<Query, { kind: 'list' | 'scan' }>
 
@@ -49,13 +53,16 @@ export function encodeOwnedScan(query: Scan, awaited: OwnedScan['awaited'] = nul
   return writer.raw(encodeQuery(query)).bytes
 }
 
-export const decodeOwnedScan = (bytes: Uint8Array): OwnedScan | null => readWhole(bytes, (reader) => {
-  if (reader.byte() !== CODES.ownedScan) return null
-  const [awaited, query] = [orNull(IDS).read(reader), decodeQuery(reader.raw(reader.left))]
-  return query?.kind === 'list' || query?.kind === 'scan' ? { query, awaited } : null
-})
+export const decodeOwnedScan = (bytes: Uint8Array): OwnedScan | null =>
+  readWhole(bytes, (reader) => {
+    if (reader.byte() !== CODES.ownedScan) return null
+    const [awaited, query] = [orNull(IDS).read(reader), decodeQuery(reader.raw(reader.left))]
+    return query?.kind === 'list' || query?.kind === 'scan' ? { query, awaited } : null
+  })
 
 const PAGE = fields<OwnedPage>({ slots: { write: TEXT.write, read: readRanges }, awaited: IDS, reply: REPLY })
 
-export const encodeOwnedPage = (page: OwnedPage): Uint8Array => encode(PAGE, page, new ByteWriter().byte(CODES.ownedScan))
-export const decodeOwnedPage = (bytes: Uint8Array): OwnedPage | null => readWhole(bytes, (reader) => (reader.byte() === CODES.ownedScan ? PAGE.read(reader) : null))
+export const encodeOwnedPage = (page: OwnedPage): Uint8Array =>
+  encode(PAGE, page, new ByteWriter().byte(CODES.ownedScan))
+export const decodeOwnedPage = (bytes: Uint8Array): OwnedPage | null =>
+  readWhole(bytes, (reader) => (reader.byte() === CODES.ownedScan ? PAGE.read(reader) : null))

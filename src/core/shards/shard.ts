@@ -1,16 +1,38 @@
-/** The state machine of a group that holds data: sessions and objects as in any group, but only of the slots that it owns. */
+/**
+ * The state machine of a group that holds data: sessions and objects as in any group, but only of the slots that it
+ * owns.
+ */
 import type { ByteReader, ByteWriter } from '../base'
 import type { ShardObservation, ShardTable } from '../observation'
 import {
-  BARE, encodeReply, keysOf, LIST_BYTES_MAX, ReplicatedMachine,
-  type Extension, type Fingerprint, type Objects, type Operation, type Query, type Reply, type SessionLimits, type Write,
+  BARE,
+  encodeReply,
+  keysOf,
+  LIST_BYTES_MAX,
+  ReplicatedMachine,
+  type Extension,
+  type Fingerprint,
+  type Objects,
+  type Operation,
+  type Query,
+  type Reply,
+  type SessionLimits,
+  type Write,
 } from '../statemachine'
 import { CODES } from './codes'
 import { Holdings } from './moves/holdings'
 import { Ownership } from './moves/ownership'
 import { decodePageRequest, decodeStep, encodeStatus, type ShardStatus } from './moves/steps'
 import { CONFIGURATION_GROUP } from './procedure'
-import { decodeOwnedScan, encodeOwnedPage, encodeSizes, type OwnedPage, type OwnedScan, type Scan, type SlotSize } from './shard-queries'
+import {
+  decodeOwnedScan,
+  encodeOwnedPage,
+  encodeSizes,
+  type OwnedPage,
+  type OwnedScan,
+  type Scan,
+  type SlotSize,
+} from './shard-queries'
 import { slotOf, slotsIn } from './slots'
 import { groupOf } from './table'
 import { Ledger } from './transactions/ledger'
@@ -19,7 +41,8 @@ import { isLedgerRequest } from './transactions/requests'
 
 const LOCKS_ARE_ELSEWHERE = encodeReply({ kind: 'moved', group: CONFIGURATION_GROUP, version: 0 })
 
-const locked = (transaction: string | null): Reply | null => (transaction === null ? null : { kind: 'locked', transaction })
+const locked = (transaction: string | null): Reply | null =>
+  transaction === null ? null : { kind: 'locked', transaction }
 
 class Shard implements Extension {
   readonly ownership: Ownership
@@ -27,17 +50,31 @@ class Shard implements Extension {
   readonly #holdings: Holdings
   readonly objects: Objects
 
-  constructor(group: number, first: ShardTable, limits: Partial<LedgerLimits>, objects: Objects, machine: ReplicatedMachine) {
+  constructor(
+    group: number,
+    first: ShardTable,
+    limits: Partial<LedgerLimits>,
+    objects: Objects,
+    machine: ReplicatedMachine,
+  ) {
     this.objects = objects
-    this.#holdings = new Holdings(objects, (slot, name) => { this.ownership.note(slot, name) })
-    this.ownership = new Ownership(slotsIn(groupOf(first, group)?.slots ?? ''), this.#holdings, (isMoving) => this.ledger.holderOfSlots(isMoving))
-    this.ledger = new Ledger(group, {
-      commit: first.commit,
-      rehearse: (transaction) => machine.rehearse(transaction),
-      transact: (transaction) => machine.transact(transaction),
-      refusal: (keys) => this.#moved(keys),
-      isClosing: (slot) => this.ownership.isClosing(slot),
-    }, limits)
+    this.#holdings = new Holdings(objects, (slot, name) => {
+      this.ownership.note(slot, name)
+    })
+    this.ownership = new Ownership(slotsIn(groupOf(first, group)?.slots ?? ''), this.#holdings, (isMoving) =>
+      this.ledger.holderOfSlots(isMoving),
+    )
+    this.ledger = new Ledger(
+      group,
+      {
+        commit: first.commit,
+        rehearse: (transaction) => machine.rehearse(transaction),
+        transact: (transaction) => machine.transact(transaction),
+        refusal: (keys) => this.#moved(keys),
+        isClosing: (slot) => this.ownership.isClosing(slot),
+      },
+      limits,
+    )
   }
 
   /** Returns `moved` for the first of the keys that this group does not own, or null. */
@@ -48,7 +85,9 @@ class Shard implements Extension {
 
   refuse(operation: Operation): Uint8Array | null {
     if (operation.kind === 'acquire' || operation.kind === 'release') return LOCKS_ARE_ELSEWHERE
-    const refusal = this.#moved(operation.kind === 'transact' ? keysOf(operation.transaction) : [operation.key]) ?? locked(this.ledger.participant.locks.holderOfOperation(operation))
+    const refusal =
+      this.#moved(operation.kind === 'transact' ? keysOf(operation.transaction) : [operation.key]) ??
+      locked(this.ledger.participant.locks.holderOfOperation(operation))
     return refusal && encodeReply(refusal)
   }
 
@@ -59,7 +98,8 @@ class Shard implements Extension {
   answer(query: Query): Uint8Array | null {
     if (query.kind === 'lock') return LOCKS_ARE_ELSEWHERE
     if (query.kind === 'list' || query.kind === 'scan') return encodeReply(this.#scan(query))
-    const refusal = 'key' in query ? this.#moved([query.key]) ?? locked(this.ledger.participant.locks.holderOfQuery(query)) : null
+    const refusal =
+      'key' in query ? (this.#moved([query.key]) ?? locked(this.ledger.participant.locks.holderOfQuery(query))) : null
     return refusal && encodeReply(refusal)
   }
 
@@ -68,14 +108,25 @@ class Shard implements Extension {
     const isShown = this.ownership.holdsForeignKeys ? (key: string) => this.ownership.owns(slotOf(key)) : undefined
     const { pairs, more } = this.objects.pairs.scan(range, query.limit, LIST_BYTES_MAX, isShown)
     const last = more ? pairs.at(-1)?.key : undefined
-    return locked(this.ledger.participant.locks.holderOfRange(last === undefined ? range : { ...range, to: `${last}\0` }, isAwaited)) ?? { kind: 'pairs', pairs, more }
+    return (
+      locked(
+        this.ledger.participant.locks.holderOfRange(
+          last === undefined ? range : { ...range, to: `${last}\0` },
+          isAwaited,
+        ),
+      ) ?? { kind: 'pairs', pairs, more }
+    )
   }
 
   #ownedPage({ query, awaited }: OwnedScan): OwnedPage {
     const ids = new Set(awaited)
     const isAwaited = (id: string): boolean => awaited === null || ids.has(id)
     const reply = this.#scan(query, isAwaited)
-    return { slots: this.ownership.slots, reply, awaited: reply.kind === 'locked' ? this.ledger.participant.prepared.ids().filter(isAwaited) : [] }
+    return {
+      slots: this.ownership.slots,
+      reply,
+      awaited: reply.kind === 'locked' ? this.ledger.participant.prepared.ids().filter(isAwaited) : [],
+    }
   }
 
   status(): ShardStatus {
@@ -97,15 +148,17 @@ class Shard implements Extension {
   query(query: Uint8Array): Uint8Array {
     if (isLedgerRequest(query)) return this.ledger.query(query)
     switch (query[0]) {
-      case CODES.status: return encodeStatus(this.status())
-      case CODES.sizes: return encodeSizes(this.sizes())
+      case CODES.status:
+        return encodeStatus(this.status())
+      case CODES.sizes:
+        return encodeSizes(this.sizes())
       case CODES.ownedScan: {
         const scan = decodeOwnedScan(query)
         return scan ? encodeOwnedPage(this.#ownedPage(scan)) : BARE.malformed
       }
       default: {
         const request = decodePageRequest(query)
-        return request ? this.ownership.page(request) ?? BARE['not-found'] : BARE.malformed
+        return request ? (this.ownership.page(request) ?? BARE['not-found']) : BARE.malformed
       }
     }
   }
@@ -133,7 +186,12 @@ export class ShardMachine extends ReplicatedMachine<Shard> {
   readonly group: number
 
   /** `first` is the table that the cluster was created with. A group that it does not name begins without slots. */
-  constructor(group: number, first: ShardTable, limits: Partial<SessionLimits> = {}, ledgerLimits: Partial<LedgerLimits> = {}) {
+  constructor(
+    group: number,
+    first: ShardTable,
+    limits: Partial<SessionLimits> = {},
+    ledgerLimits: Partial<LedgerLimits> = {},
+  ) {
     super(limits, (objects, machine) => new Shard(group, first, ledgerLimits, objects, machine))
     this.group = group
   }

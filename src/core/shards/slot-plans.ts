@@ -1,4 +1,6 @@
-/** Which slots change their group. Every plan starts from the table as it is, and moves as few slots as its goal allows. */
+/**
+ * Which slots change their group. Every plan starts from the table as it is, and moves as few slots as its goal allows.
+ */
 import type { Move, ShardEntry } from '../observation'
 import { cheapest } from './placement'
 import { rangesOf, SLOTS, slotsIn } from './slots'
@@ -6,9 +8,20 @@ import { boundOf } from './table'
 
 export type Transfer = Pick<Move, 'slots' | 'from' | 'to'>
 
-/** Returns the transfers that empty the leaving groups, give each other group `leastOf` it, and bring all within the bound. */
-export function evenOut(groups: readonly ShardEntry[], leastOf: (id: number, mean: number) => number = () => 0): readonly Transfer[] {
-  const shares = groups.map(({ id, slots, isLeaving }) => ({ id, isLeaving, slots: [...slotsIn(slots)], count: isLeaving ? 0 : slotsIn(slots).length }))
+/**
+ * Returns the transfers that empty the leaving groups, give each other group `leastOf` it, and bring all within the
+ * bound.
+ */
+export function evenOut(
+  groups: readonly ShardEntry[],
+  leastOf: (id: number, mean: number) => number = () => 0,
+): readonly Transfer[] {
+  const shares = groups.map(({ id, slots, isLeaving }) => ({
+    id,
+    isLeaving,
+    slots: [...slotsIn(slots)],
+    count: isLeaving ? 0 : slotsIn(slots).length,
+  }))
   const staying = shares.filter(({ isLeaving }) => !isLeaving)
   type Share = (typeof shares)[number]
   const fullest = (): Share => cheapest(staying, ({ count }) => -count) as Share

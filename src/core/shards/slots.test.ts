@@ -3,7 +3,9 @@ import { utf8Encode } from '../base'
 import { murmur3, parseSlots, rangesOf, slotOf, slotsIn } from './slots'
 
 it('hashes as MurmurHash3 does', () => {
-  expect(['', 'hello', 'The quick brown fox jumps over the lazy dog'].map((text) => murmur3(utf8Encode(text)))).toEqual([0, 0x248bfa47, 0x2e4ff723])
+  expect(['', 'hello', 'The quick brown fox jumps over the lazy dog'].map((text) => murmur3(utf8Encode(text)))).toEqual(
+    [0, 0x248bfa47, 0x2e4ff723],
+  )
   expect(['hello', 'hello, world', 'user1'].map(slotOf)).toEqual([583, 895, 61])
 })
 
@@ -23,5 +25,8 @@ it('writes slots as ranges, and reads them in any order', () => {
 })
 
 it.each(['1024', '5-4', '-1', '1,,2', 'a', '1-2-3'])('refuses %s and names the valid range', (text) => {
-  expect(parseSlots(text)).toMatchObject({ ok: false, error: { code: 'bad-slots', hint: expect.stringContaining('0 to 1023') as string } })
+  expect(parseSlots(text)).toMatchObject({
+    ok: false,
+    error: { code: 'bad-slots', hint: expect.stringContaining('0 to 1023') as string },
+  })
 })

@@ -4,7 +4,10 @@ import type { SlotRanges } from '../observation'
 
 export const SLOTS = 1024
 
-/** Returns the text between the first `{` and the next `}`, or the whole key if that text is missing or empty. Keys with one tag share a slot. */
+/**
+ * Returns the text between the first `{` and the next `}`, or the whole key if that text is missing or empty. Keys with
+ * one tag share a slot.
+ */
 function tagOf(key: string): string {
   const open = key.indexOf('{')
   const close = open < 0 ? -1 : key.indexOf('}', open + 1)
@@ -58,7 +61,11 @@ export function parseSlots(text: string): Result<readonly number[], 'bad-slots'>
     const first = Number(found?.[1])
     const last = Number(found?.[2] ?? first)
     if (!(first <= last && last < SLOTS)) {
-      return fail('bad-slots', `"${range.slice(0, 40)}" is not a slot or a range of slots.`, `Slots go from 0 to ${SLOTS - 1}. Write them as 0-41,300.`)
+      return fail(
+        'bad-slots',
+        `"${range.slice(0, 40)}" is not a slot or a range of slots.`,
+        `Slots go from 0 to ${SLOTS - 1}. Write them as 0-41,300.`,
+      )
     }
     isNamed.fill(1, first, last + 1)
   }

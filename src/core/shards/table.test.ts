@@ -2,11 +2,24 @@ import { describe, expect, it } from 'vitest'
 import { seededRandom, type Result } from '../base'
 import type { ShardTable } from '../observation'
 import {
-  boundOf, changeTable, decodeTable, decodeTableChange, encodeTable, encodeTableChange, firstTable, GROUPS_MAX, isPlanRunning, isUnfinished, ownerOf, slotsIn,
-  type ShardNode, type TableChange,
+  boundOf,
+  changeTable,
+  decodeTable,
+  decodeTableChange,
+  encodeTable,
+  encodeTableChange,
+  firstTable,
+  GROUPS_MAX,
+  isPlanRunning,
+  isUnfinished,
+  ownerOf,
+  slotsIn,
+  type ShardNode,
+  type TableChange,
 } from './index'
 
-const nodesOf = (count: number, zones = ''): ShardNode[] => Array.from({ length: count }, (_, at) => ({ id: `n${at + 1}`, zone: zones[at] ?? null }))
+const nodesOf = (count: number, zones = ''): ShardNode[] =>
+  Array.from({ length: count }, (_, at) => ({ id: `n${at + 1}`, zone: zones[at] ?? null }))
 const nodes = nodesOf(5)
 
 function must(result: Result<ShardTable>): ShardTable {
@@ -20,7 +33,11 @@ function changed(table: ShardTable, change: TableChange): ShardTable {
   return must(changeTable(table, change))
 }
 
-const moved = (table: ShardTable, id: number, states = ['moving', 'ending', 'done'] as ShardTable['moves'][number]['state'][]): ShardTable =>
+const moved = (
+  table: ShardTable,
+  id: number,
+  states = ['moving', 'ending', 'done'] as ShardTable['moves'][number]['state'][],
+): ShardTable =>
   states.reduce((next, state) => must(changeTable(next, { kind: 'move-state', id, state, failure: null })), table)
 
 function finished(start: ShardTable, change: TableChange): ShardTable {
@@ -36,7 +53,16 @@ const spread = (among: readonly ShardNode[], ids: readonly string[]): number => 
   return Math.max(...loads) - Math.min(...loads)
 }
 const spreads = ({ groups }: ShardTable, among: readonly ShardNode[]): number =>
-  Math.max(spread(among, groups.flatMap(({ wanted }) => wanted)), spread(among, groups.map(({ preferredLeader }) => preferredLeader)))
+  Math.max(
+    spread(
+      among,
+      groups.flatMap(({ wanted }) => wanted),
+    ),
+    spread(
+      among,
+      groups.map(({ preferredLeader }) => preferredLeader),
+    ),
+  )
 const four = must(firstTable(4, nodes))
 
 describe('the first table', () => {
@@ -52,11 +78,14 @@ describe('the first table', () => {
 
   it('puts the members of a group into different zones, even if one zone has a single node', () => {
     const among = nodesOf(6, 'aaabbc')
-    for (const { wanted } of must(firstTable(6, among)).groups) expect(wanted.map((id) => among.find((node) => node.id === id)?.zone).sort()).toEqual(['a', 'b', 'c'])
+    for (const { wanted } of must(firstTable(6, among)).groups)
+      expect(wanted.map((id) => among.find((node) => node.id === id)?.zone).sort()).toEqual(['a', 'b', 'c'])
   })
 
   it('is refused with the valid range', () => {
-    expect([0, 33, 1.5].map((count) => firstTable(count, nodes))).toMatchObject(new Array(3).fill({ error: { hint: 'Choose 1 to 32 shards.' } }))
+    expect([0, 33, 1.5].map((count) => firstTable(count, nodes))).toMatchObject(
+      new Array(3).fill({ error: { hint: 'Choose 1 to 32 shards.' } }),
+    )
     expect(firstTable(1, nodesOf(2))).toMatchObject({ error: { hint: 'Give it 3 to 128 nodes.' } })
   })
 })
@@ -66,27 +95,43 @@ describe('plans', () => {
     const table = finished(four, { kind: 'add', after: 0, nodes })
     expect([counts(table)[4], movedSlots(table), spreads(table, nodes)]).toEqual([204, 204, 0])
     expect(table.groups.slice(0, 4).map(({ wanted }) => wanted)).toEqual(four.groups.map(({ wanted }) => wanted))
-    expect(finished(table, { kind: 'undo', after: 1, nodes }).groups.map(({ slots }) => slots)).toEqual(four.groups.map(({ slots }) => slots))
+    expect(finished(table, { kind: 'undo', after: 1, nodes }).groups.map(({ slots }) => slots)).toEqual(
+      four.groups.map(({ slots }) => slots),
+    )
   })
 
   it('a removed group gives only its own slots away, and comes back under a new id', () => {
     const table = finished(four, { kind: 'remove', after: 0, group: 2 })
     expect([movedSlots(table), isPlanRunning(table)]).toEqual([counts(four)[1], false])
-    expect(finished(table, { kind: 'undo', after: 1, nodes }).groups[3]).toMatchObject({ id: 5, slots: four.groups[1]?.slots })
+    expect(finished(table, { kind: 'undo', after: 1, nodes }).groups[3]).toMatchObject({
+      id: 5,
+      slots: four.groups[1]?.slots,
+    })
   })
 
   it('balance moves just enough slots, uses a new node, and then has nothing to do', () => {
     const more = nodesOf(6)
-    const table = finished(finished(four, { kind: 'move', after: 0, slots: '0-1023', to: 1 }), { kind: 'balance', after: 1, nodes: more })
+    const table = finished(finished(four, { kind: 'move', after: 0, slots: '0-1023', to: 1 }), {
+      kind: 'balance',
+      after: 1,
+      nodes: more,
+    })
     expect([counts(table), spreads(table, more)]).toEqual([[282, 248, 247, 247], 1])
-    expect(changed(table, { kind: 'balance', after: 2, nodes: more })).toMatchObject({ groups: table.groups, moves: [] })
+    expect(changed(table, { kind: 'balance', after: 2, nodes: more })).toMatchObject({
+      groups: table.groups,
+      moves: [],
+    })
   })
 
   it('the replicas of a node that leaves are placed elsewhere', () => {
     const table = changed(four, { kind: 'place', version: 1, nodes: nodes.slice(1) })
     expect(table.groups.flatMap(({ wanted }) => wanted)).not.toContain('n1')
     expect(spreads(table, nodes.slice(1))).toBe(0)
-    expect(table.groups.every(({ wanted, preferredLeader }) => new Set(wanted).size === 3 && wanted.includes(preferredLeader))).toBe(true)
+    expect(
+      table.groups.every(
+        ({ wanted, preferredLeader }) => new Set(wanted).size === 3 && wanted.includes(preferredLeader),
+      ),
+    ).toBe(true)
   })
 
   it('a cancelled removal keeps its group, and can be continued', () => {
@@ -99,7 +144,10 @@ describe('plans', () => {
 
   it('a removal that is cancelled after its last move can be continued', () => {
     const begun = changed(four, { kind: 'remove', after: 0, group: 2 })
-    const table = changed(begun.moves.reduce((next, { id }) => moved(next, id), begun), { kind: 'cancel', after: 1 })
+    const table = changed(
+      begun.moves.reduce((next, { id }) => moved(next, id), begun),
+      { kind: 'cancel', after: 1 },
+    )
     expect(finished(table, { kind: 'continue', after: 1 }).groups.map(({ id }) => id)).toEqual([1, 3, 4])
   })
 
@@ -108,7 +156,10 @@ describe('plans', () => {
     const table = changed(begun, { kind: 'give-up', version: begun.version, group: 2, members: ['n1', 'n2'] })
     expect([isPlanRunning(table), table.groups[3]]).toMatchObject([false, { id: 5, slots: four.groups[1]?.slots }])
     const groups = [{ id: 5, wanted: ['n1', 'n2', 'n3'], preferredLeader: 'n3' }]
-    expect(changed(table, { kind: 'assign', version: table.version, groups }).groups[3]).toMatchObject({ ...groups[0], members: ['n1', 'n2'] })
+    expect(changed(table, { kind: 'assign', version: table.version, groups }).groups[3]).toMatchObject({
+      ...groups[0],
+      members: ['n1', 'n2'],
+    })
   })
 
   it('bad input is refused, and so is a change that comes twice', () => {
@@ -117,8 +168,11 @@ describe('plans', () => {
       const result = changeTable(table, change)
       return result.ok ? '' : result.error.code
     }
-    expect([move('1024'), move(''), move('0-9,9'), move('0', 7), move('0', ownerOf(four, 0))].map((change) => refusal(change)))
-      .toEqual(['bad-slots', 'bad-slots', 'bad-slots', 'no-such-group', 'own-group'])
+    expect(
+      [move('1024'), move(''), move('0-9,9'), move('0', 7), move('0', ownerOf(four, 0))].map((change) =>
+        refusal(change),
+      ),
+    ).toEqual(['bad-slots', 'bad-slots', 'bad-slots', 'no-such-group', 'own-group'])
     expect(refusal({ kind: 'remove', after: 0, group: 1 }, must(firstTable(1, nodes)))).toBe('last-group')
     expect(refusal({ kind: 'add', after: 0, nodes }, must(firstTable(GROUPS_MAX, nodes)))).toBe('bad-group-count')
     expect(refusal({ kind: 'add', after: 1, nodes }, changed(four, move('0-1023')))).toBe('plan-running')
@@ -127,7 +181,11 @@ describe('plans', () => {
 
   it('damaged changes never break the table', () => {
     const random = seededRandom(1)
-    const seeds: TableChange[] = [{ kind: 'add', after: 0, nodes }, { kind: 'move', after: 0, slots: '0-41,300', to: 2 }, { kind: 'members', group: 1, members: ['n1'] }]
+    const seeds: TableChange[] = [
+      { kind: 'add', after: 0, nodes },
+      { kind: 'move', after: 0, slots: '0-41,300', to: 2 },
+      { kind: 'members', group: 1, members: ['n1'] },
+    ]
     for (let round = 0; round < 150; round++) {
       const bytes = encodeTableChange(seeds[round % 3] as TableChange)
       bytes[random.integer(0, bytes.length)] = random.integer(0, 64)

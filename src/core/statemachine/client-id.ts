@@ -1,6 +1,6 @@
 /**
- * The id of a client: 16 hexadecimal digits outside, eight bytes on the wire, and inside the machine a string of four UTF-16
- * code units, which is a map key that costs no hexadecimal text per command.
+ * The id of a client: 16 hexadecimal digits outside, eight bytes on the wire, and inside the machine a string of four
+ * UTF-16 code units, which is a map key that costs no hexadecimal text per command.
  */
 import { fromHex, toHex, type ByteReader, type ByteWriter } from '../base'
 
@@ -9,7 +9,8 @@ const CLIENT_ID = /^[0-9a-f]{16}$/
 
 export const isClientId = (text: string): boolean => CLIENT_ID.test(text)
 
-export const writeClientId = (writer: ByteWriter, clientId: string): ByteWriter => writer.raw(fromHex(clientId.padEnd(2 * CLIENT_ID_BYTES, '0')))
+export const writeClientId = (writer: ByteWriter, clientId: string): ByteWriter =>
+  writer.raw(fromHex(clientId.padEnd(2 * CLIENT_ID_BYTES, '0')))
 
 export function readClientId(reader: ByteReader): string {
   return unpackClientId(readPackedClientId(reader))

@@ -1,4 +1,6 @@
-/** What the forms of commands, queries, replies and snapshots share: keys, values that may be missing, signed integers. */
+/**
+ * What the forms of commands, queries, replies and snapshots share: keys, values that may be missing, signed integers.
+ */
 import { assert, utf8Encode, type ByteReader, type ByteWriter } from '../base'
 
 export const KEY_BYTES_MAX = 1024
@@ -19,11 +21,13 @@ export function readKey(reader: ByteReader): string {
   return key
 }
 
-export const writeOptional = (writer: ByteWriter, bytes: Uint8Array | null): ByteWriter => (bytes === null ? writer.byte(0) : writer.byte(1).sized(bytes))
+export const writeOptional = (writer: ByteWriter, bytes: Uint8Array | null): ByteWriter =>
+  bytes === null ? writer.byte(0) : writer.byte(1).sized(bytes)
 
 export const readOptional = (reader: ByteReader): Uint8Array | null => (reader.flag() ? reader.sized() : null)
 
-export const writeOptionalText = (writer: ByteWriter, text: string | null): ByteWriter => (text === null ? writer.byte(0) : writer.byte(1).text(text))
+export const writeOptionalText = (writer: ByteWriter, text: string | null): ByteWriter =>
+  text === null ? writer.byte(0) : writer.byte(1).text(text)
 
 export const readOptionalText = (reader: ByteReader): string | null => (reader.flag() ? reader.text() : null)
 

@@ -58,4 +58,9 @@ export class Counters {
   }
 }
 
-const printOf = (key: string, value: number): Fingerprint => new Fingerprint().text(key).byte(value < 0 ? 1 : 0).number(Math.abs(value)).finish()
+const printOf = (key: string, value: number): Fingerprint =>
+  new Fingerprint()
+    .text(key)
+    .byte(value < 0 ? 1 : 0)
+    .number(Math.abs(value))
+    .finish()

@@ -1,4 +1,7 @@
-/** What a group of a sharded cluster adds to the machine. Each state has an extension of its own, so a restore replaces both together. */
+/**
+ * What a group of a sharded cluster adds to the machine. Each state has an extension of its own, so a restore replaces
+ * both together.
+ */
 import type { ByteReader, ByteWriter } from '../base'
 import type { Counters } from './counters'
 import type { Fingerprint } from './hash'
@@ -19,7 +22,10 @@ export interface Objects {
 export type Write = PairOperation | QueueOperation | CounterOperation | SetOperation
 
 export interface Extension {
-  /** Returns the reply to an operation that must not be carried out here, or null. The session was asked before, and keeps this reply. */
+  /**
+   * Returns the reply to an operation that must not be carried out here, or null. The session was asked before, and
+   * keeps this reply.
+   */
   refuse(operation: Operation): Uint8Array | null
   /** Surrounds every write, those of transactions included. It must call `carryOut` once, and return its reply. */
   track?(write: Write, carryOut: () => Uint8Array): Uint8Array

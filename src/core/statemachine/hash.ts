@@ -1,4 +1,7 @@
-/** A 64-bit fingerprint in two 32-bit lanes, after MurmurHash3's mixing. Tells states apart; no protection against an attacker. */
+/**
+ * A 64-bit fingerprint in two 32-bit lanes, after MurmurHash3's mixing. Tells states apart; no protection against an
+ * attacker.
+ */
 export class Fingerprint {
   a = 0x9747b28c
   b = 0x5bd1e995
@@ -10,7 +13,7 @@ export class Fingerprint {
   }
 
   number(value: number): this {
-    return this.byte(value % 0x1_0000_0000 | 0).byte((value / 0x1_0000_0000) | 0)
+    return this.byte((value % 0x1_0000_0000) | 0).byte((value / 0x1_0000_0000) | 0)
   }
 
   text(value: string): this {
@@ -26,7 +29,11 @@ export class Fingerprint {
     let { a, b } = this
     let at = 0
     for (const words = length & ~3; at < words; at += 4) {
-      const word = (value[at] as number) | ((value[at + 1] as number) << 8) | ((value[at + 2] as number) << 16) | ((value[at + 3] as number) << 24)
+      const word =
+        (value[at] as number) |
+        ((value[at + 1] as number) << 8) |
+        ((value[at + 2] as number) << 16) |
+        ((value[at + 3] as number) << 24)
       a = Math.imul(a ^ word, 0x9e3779b1)
       a ^= a >>> 15
       b = Math.imul((b << 5) - b + word, 0x85ebca6b)

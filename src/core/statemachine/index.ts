@@ -16,8 +16,27 @@ export { ELEMENT_BYTES_MAX, SET_ELEMENTS_MAX } from './sets'
 export { openSnapshot, SnapshotWriter } from './snapshot'
 export type { Rehearsal } from './rehearsal'
 export { Revocable } from './revocable'
-export { keyCountOf, keysOf, readTransaction, secondWriteIn, TRANSACTION_LIMITS, writeTransaction, type Transaction, type TransactionWrite } from './transactions'
+export {
+  keyCountOf,
+  keysOf,
+  readTransaction,
+  secondWriteIn,
+  TRANSACTION_LIMITS,
+  writeTransaction,
+  type Transaction,
+  type TransactionWrite,
+} from './transactions'
 export type { StateMachine, TentativeExecution } from './types'
 export {
-  readConflict, readOrigin, readVersion, versionOf, writeConflict, writeOrigin, writeVersion, type Conflict, type Excerpt, type Origin, type Version,
+  readConflict,
+  readOrigin,
+  readVersion,
+  versionOf,
+  writeConflict,
+  writeOrigin,
+  writeVersion,
+  type Conflict,
+  type Excerpt,
+  type Origin,
+  type Version,
 } from './versions'

@@ -1,8 +1,9 @@
 /**
- * Locks by name, held by client sessions. Every grant has a fencing token greater than all before it, so that whoever guards a
- * resource can turn away a holder of the past (Kleppmann, "How to do distributed locking", 2016; the sequencers of Burrows'
- * Chubby, OSDI 2006, section 2.4). Who must wait does so first come, first served. A lock is free again when its holder releases
- * it or when the session of the holder ends, which only a command in the log can bring about.
+ * Locks by name, held by client sessions. Every grant has a fencing token greater than all before it, so that whoever
+ * guards a resource can turn away a holder of the past (Kleppmann, "How to do distributed locking", 2016; the
+ * sequencers of Burrows' Chubby, OSDI 2006, section 2.4). Who must wait does so first come, first served. A lock is
+ * free again when its holder releases it or when the session of the holder ends, which only a command in the log can
+ * bring about.
  */
 import type { ByteReader } from '../base'
 import { readPackedClientId, unpackClientId } from './client-id'
@@ -39,7 +40,12 @@ export class Locks {
   describe(key: string): Reply {
     const lock = this.#locks.get(key)
     if (!lock) return { kind: 'lock', holder: null, token: 0, waiting: [] }
-    return { kind: 'lock', holder: unpackClientId(lock.holder), token: lock.token, waiting: [...lock.waiting.keys()].map(unpackClientId) }
+    return {
+      kind: 'lock',
+      holder: unpackClientId(lock.holder),
+      token: lock.token,
+      waiting: [...lock.waiting.keys()].map(unpackClientId),
+    }
   }
 
   /** In the order of the names, so that the tokens of the new grants are the same on every replica. */
@@ -143,7 +149,8 @@ export class Locks {
       for (let i = 0, last = 0; i < count && !reader.failed; i++) {
         const client = readPackedClientId(reader)
         const ticket = reader.varint()
-        if (ticket <= last || ticket > this.#lastTicket || client === lock.holder || lock.waiting.has(client)) reader.fail()
+        if (ticket <= last || ticket > this.#lastTicket || client === lock.holder || lock.waiting.has(client))
+          reader.fail()
         last = ticket
         this.#note(client, key)
         this.#wait(key, lock, client, ticket)
@@ -161,6 +168,8 @@ function positionOf(lock: Lock, client: string): number {
   return position
 }
 
-const holderPrint = (key: string, lock: Lock): Fingerprint => new Fingerprint().text(key).text(lock.holder).number(lock.token).finish()
+const holderPrint = (key: string, lock: Lock): Fingerprint =>
+  new Fingerprint().text(key).text(lock.holder).number(lock.token).finish()
 /** Told from a holder by a byte that no length begins with. */
-const waiterPrint = (key: string, client: string, ticket: number): Fingerprint => new Fingerprint().byte(0xff).text(key).text(client).number(ticket).finish()
+const waiterPrint = (key: string, client: string, ticket: number): Fingerprint =>
+  new Fingerprint().byte(0xff).text(key).text(client).number(ticket).finish()

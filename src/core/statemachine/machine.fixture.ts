@@ -1,6 +1,17 @@
 /** A machine as the tests talk to it. */
 import { utf8Encode } from '../base'
-import { decodeReply, encodeCommand, encodeQuery, ReplicatedMachine, type Command, type Operation, type Query, type Reply, type SessionLimits, type SingleOperation } from './index'
+import {
+  decodeReply,
+  encodeCommand,
+  encodeQuery,
+  ReplicatedMachine,
+  type Command,
+  type Operation,
+  type Query,
+  type Reply,
+  type SessionLimits,
+  type SingleOperation,
+} from './index'
 
 export const CLIENTS = ['00000000deadbeef', '0000000000000001', 'ffffffffffffffff', '8000000000000000'] as const
 export const [CLIENT, SECOND, THIRD] = CLIENTS
@@ -17,7 +28,10 @@ export class Conversation {
   readonly machine: ReplicatedMachine
   readonly #sequences = new Map<string, number>()
 
-  constructor(limits: Partial<SessionLimits> = { sessionsMax: 3, outstandingMax: 3 }, machine = new ReplicatedMachine(limits)) {
+  constructor(
+    limits: Partial<SessionLimits> = { sessionsMax: 3, outstandingMax: 3 },
+    machine = new ReplicatedMachine(limits),
+  ) {
     this.machine = machine
   }
 

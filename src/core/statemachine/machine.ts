@@ -1,6 +1,6 @@
 /**
- * What Quorate's nodes replicate: key-value pairs, locks, queues, counters and sets behind client sessions. The same for every protocol:
- * it sees nothing of the log but the order of its commands.
+ * What Quorate's nodes replicate: key-value pairs, locks, queues, counters and sets behind client sessions. The same
+ * for every protocol: it sees nothing of the log but the order of its commands.
  */
 import { fail, ok, present, type Result } from '../base'
 import { decodeCommand, type DecodedCommand } from './commands'
@@ -36,7 +36,9 @@ class State {
   readonly parts
 
   constructor(limits: SessionLimits) {
-    this.sessions = new Sessions(limits, (clientId) => { this.locks.endSession(clientId) })
+    this.sessions = new Sessions(limits, (clientId) => {
+      this.locks.endSession(clientId)
+    })
     this.parts = [this.sessions, this.pairs, this.locks, this.queues, this.counters] as const
   }
 }
@@ -49,7 +51,10 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
   /** The next one is about as large. */
   #snapshotBytes = 0
 
-  constructor(limits: Partial<SessionLimits> = {}, extend: (objects: Objects, machine: ReplicatedMachine) => Added | null = () => null) {
+  constructor(
+    limits: Partial<SessionLimits> = {},
+    extend: (objects: Objects, machine: ReplicatedMachine) => Added | null = () => null,
+  ) {
     this.#limits = { ...SESSION_LIMITS, ...limits }
     this.#extend = extend
     this.#state = new State(this.#limits)
@@ -71,19 +76,29 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
     if (command === null) return this.#extension?.apply(bytes) ?? BARE.malformed
     const { sessions } = this.#state
     switch (command.kind) {
-      case 'operate': return this.#operate(command)
-      case 'once': return this.#once(command)
+      case 'operate':
+        return this.#operate(command)
+      case 'once':
+        return this.#once(command)
       case 'open-session': {
         const opened = sessions.open(command.clientId, command.after)
         return typeof opened === 'string' ? BARE[opened] : encodeReply(opened)
       }
-      case 'close-session': return BARE[sessions.close(command.clientId)]
-      case 'expire-session': return BARE[sessions.close(command.clientId, command.lastUse)]
-      case 'ask': return this.query(command.query)
+      case 'close-session':
+        return BARE[sessions.close(command.clientId)]
+      case 'expire-session':
+        return BARE[sessions.close(command.clientId, command.lastUse)]
+      case 'ask':
+        return this.query(command.query)
     }
   }
 
-  #operate({ clientId, sequence, lowestOutstanding, operation }: Extract<DecodedCommand, { kind: 'operate' }>): Uint8Array {
+  #operate({
+    clientId,
+    sequence,
+    lowestOutstanding,
+    operation,
+  }: Extract<DecodedCommand, { kind: 'operate' }>): Uint8Array {
     const answer = this.#state.sessions.admit(clientId, sequence, lowestOutstanding)
     if (answer.kind === 'answered') return answer.reply
     if (answer.kind !== 'fresh') return BARE[answer.kind]
@@ -104,13 +119,18 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
   #carryOut(clientId: string, operation: Operation): Uint8Array {
     switch (operation.kind) {
       case 'acquire':
-      case 'release': return bytesOf(this.#state.locks.operate(clientId, operation))
-      case 'transact': return encodeReply(this.transact(operation.transaction))
+      case 'release':
+        return bytesOf(this.#state.locks.operate(clientId, operation))
+      case 'transact':
+        return encodeReply(this.transact(operation.transaction))
       case 'replace': {
         const { key, value, context } = operation
-        return context === null ? this.#carryOut(clientId, value === null ? { kind: 'delete', key } : { kind: 'put', key, value }) : BARE['bad-context']
+        return context === null
+          ? this.#carryOut(clientId, value === null ? { kind: 'delete', key } : { kind: 'put', key, value })
+          : BARE['bad-context']
       }
-      default: return this.#extension?.track?.(operation, () => this.#write(operation)) ?? this.#write(operation)
+      default:
+        return this.#extension?.track?.(operation, () => this.#write(operation)) ?? this.#write(operation)
     }
   }
 
@@ -119,12 +139,16 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
       case 'put':
       case 'delete':
       case 'compare-and-swap':
-      case 'append': return BARE[this.#state.pairs.operate(operation)]
+      case 'append':
+        return BARE[this.#state.pairs.operate(operation)]
       case 'enqueue':
-      case 'dequeue': return bytesOf(this.#state.queues.operate(operation))
-      case 'add': return bytesOf(this.#state.counters.operate(operation))
+      case 'dequeue':
+        return bytesOf(this.#state.queues.operate(operation))
+      case 'add':
+        return bytesOf(this.#state.counters.operate(operation))
       case 'set-add':
-      case 'set-remove': return BARE[this.#state.sets.operate(operation)]
+      case 'set-remove':
+        return BARE[this.#state.sets.operate(operation)]
     }
   }
 
@@ -148,17 +172,31 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
     const { pairs, locks, queues, counters, sets, sessions } = this.#state
     switch (query.kind) {
       case 'versions':
-      case 'get': return valueOf(pairs.get(query.key))
-      case 'list': return encodeReply({ kind: 'pairs', ...pairs.scan({ prefix: '', from: query.from, to: null }, query.limit, LIST_BYTES_MAX) })
-      case 'scan': return encodeReply({ kind: 'pairs', ...pairs.scan(query, query.limit, LIST_BYTES_MAX) })
-      case 'lock': return encodeReply(locks.describe(query.key))
-      case 'peek': return valueOf(queues.peek(query.key))
-      case 'length': return encodeReply({ kind: 'number', value: queues.length(query.key) })
-      case 'count': return encodeReply({ kind: 'number', value: counters.get(query.key) })
-      case 'sessions': return encodeReply({ kind: 'sessions', sessions: sessions.uses() })
-      case 'place': return encodeReply({ kind: 'number', value: sessions.place() })
-      case 'elements': return encodeReply({ kind: 'elements', elements: sets.elements(query.key) })
-      case 'conflicts': return encodeReply({ kind: 'conflicts', conflicts: [], open: 0, settled: 0 })
+      case 'get':
+        return valueOf(pairs.get(query.key))
+      case 'list':
+        return encodeReply({
+          kind: 'pairs',
+          ...pairs.scan({ prefix: '', from: query.from, to: null }, query.limit, LIST_BYTES_MAX),
+        })
+      case 'scan':
+        return encodeReply({ kind: 'pairs', ...pairs.scan(query, query.limit, LIST_BYTES_MAX) })
+      case 'lock':
+        return encodeReply(locks.describe(query.key))
+      case 'peek':
+        return valueOf(queues.peek(query.key))
+      case 'length':
+        return encodeReply({ kind: 'number', value: queues.length(query.key) })
+      case 'count':
+        return encodeReply({ kind: 'number', value: counters.get(query.key) })
+      case 'sessions':
+        return encodeReply({ kind: 'sessions', sessions: sessions.uses() })
+      case 'place':
+        return encodeReply({ kind: 'number', value: sessions.place() })
+      case 'elements':
+        return encodeReply({ kind: 'elements', elements: sets.elements(query.key) })
+      case 'conflicts':
+        return encodeReply({ kind: 'conflicts', conflicts: [], open: 0, settled: 0 })
     }
   }
 
@@ -174,7 +212,11 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
   }
 
   restore(snapshot: Uint8Array): Result<undefined, 'corrupt'> {
-    const corrupt = fail('corrupt', 'The snapshot of the state cannot be read.', 'It is damaged, or of another version: take it from another member.')
+    const corrupt = fail(
+      'corrupt',
+      'The snapshot of the state cannot be read.',
+      'It is damaged, or of another version: take it from another member.',
+    )
     const reader = openSnapshot(snapshot)
     if (reader === null) return corrupt
     const state = new State(this.#limits)
@@ -199,5 +241,7 @@ export class ReplicatedMachine<Added extends Extension = Extension> implements S
   }
 }
 
-const bytesOf = (reply: Reply): Uint8Array => (Object.hasOwn(BARE, reply.kind) ? BARE[reply.kind as keyof typeof BARE] : encodeReply(reply))
-const valueOf = (value: Uint8Array | undefined): Uint8Array => (value === undefined ? BARE['not-found'] : encodeReply({ kind: 'value', value }))
+const bytesOf = (reply: Reply): Uint8Array =>
+  Object.hasOwn(BARE, reply.kind) ? BARE[reply.kind as keyof typeof BARE] : encodeReply(reply)
+const valueOf = (value: Uint8Array | undefined): Uint8Array =>
+  value === undefined ? BARE['not-found'] : encodeReply({ kind: 'value', value })

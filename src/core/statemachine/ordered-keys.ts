@@ -35,7 +35,7 @@ export class OrderedKeys {
   }
 
   /** Keys in order, the first being `from` or the next after it. */
-  * from(from: string): Generator<string> {
+  *from(from: string): Generator<string> {
     for (let at = this.#chunkOf(from); at < this.#chunks.length; at++) {
       const chunk = this.#chunks[at] as string[]
       for (let place = lowerBound(chunk, from); place < chunk.length; place++) yield chunk[place] as string

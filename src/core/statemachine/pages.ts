@@ -1,6 +1,7 @@
 /**
- * Pairs in the order of their keys, packed into pages in the form that they have in a snapshot. So a snapshot copies pages, and a pair costs no
- * object but its key. A member says nothing while it takes a snapshot: written pair by pair, that of a million pairs outlasts an election timeout.
+ * Pairs in the order of their keys, packed into pages in the form that they have in a snapshot. So a snapshot copies
+ * pages, and a pair costs no object but its key. A member says nothing while it takes a snapshot: written pair by pair,
+ * that of a million pairs outlasts an election timeout.
  */
 import { ByteReader, ByteWriter } from '../base'
 
@@ -74,7 +75,11 @@ class Page {
 
   #part(from: number, to: number): Page {
     const first = this.#starts[from] as number
-    return new Page(this.keys.slice(from, to), this.#starts.slice(from, to + 1).map((start) => start - first), this.#room.slice(first, this.#starts[to]))
+    return new Page(
+      this.keys.slice(from, to),
+      this.#starts.slice(from, to + 1).map((start) => start - first),
+      this.#room.slice(first, this.#starts[to]),
+    )
   }
 
   /** Moves what follows a pair, so that the pair has `length` bytes. */
@@ -139,7 +144,7 @@ export class Pages {
   }
 
   /** Pairs in order, the first being that of `key` or the next after it. */
-  * from(key: string): Generator<readonly [string, Uint8Array]> {
+  *from(key: string): Generator<readonly [string, Uint8Array]> {
     for (let { at, place } = this.#find(key); at < this.#pages.length; at++, place = 0) {
       const page = this.#pages[at] as Page
       for (; place < page.keys.length; place++) yield [page.keys[place] as string, page.value(place)]

@@ -10,30 +10,39 @@ const operation: fc.Arbitrary<PairOperation> = fc.oneof(
   fc.record({ kind: fc.constant('put' as const), key, value }),
   fc.record({ kind: fc.constant('delete' as const), key }),
   fc.record({ kind: fc.constant('append' as const), key, value }),
-  fc.record({ kind: fc.constant('compare-and-swap' as const), key, expected: fc.option(value), value: fc.option(value) }),
+  fc.record({
+    kind: fc.constant('compare-and-swap' as const),
+    key,
+    expected: fc.option(value),
+    value: fc.option(value),
+  }),
 )
 
 /** What a plain map would do. */
 function model(plain: Map<string, string>, each: PairOperation): string {
   const had = plain.get(each.key)
-  if (each.kind === 'compare-and-swap' && (had ?? null) !== (each.expected === null ? null : String(each.expected))) return 'mismatch'
+  if (each.kind === 'compare-and-swap' && (had ?? null) !== (each.expected === null ? null : String(each.expected)))
+    return 'mismatch'
   if (each.kind === 'delete' || each.value === null) plain.delete(each.key)
-  else if (each.kind === 'append') plain.set(each.key, [had, String(each.value)].filter((part) => part !== undefined && part !== '').join(','))
+  else if (each.kind === 'append')
+    plain.set(each.key, [had, String(each.value)].filter((part) => part !== undefined && part !== '').join(','))
   else plain.set(each.key, String(each.value))
   return each.kind === 'delete' && had === undefined ? 'not-found' : 'done'
 }
 
 describe('the pairs', () => {
   it('equal a plain map, in content and order', () => {
-    fc.assert(fc.property(fc.array(operation, { maxLength: 60 }), (operations) => {
-      const it = new Conversation()
-      it.open(CLIENT)
-      const plain = new Map<string, string>()
-      for (const each of operations) expect(it.operate(each).kind).toBe(model(plain, each))
-      const listed = it.ask({ kind: 'list', from: '', limit: 1000 })
-      const sorted = [...plain].sort(([a], [b]) => (a < b ? -1 : 1))
-      expect(listed.kind === 'pairs' && listed.pairs.map((pair) => [pair.key, String(pair.value)])).toEqual(sorted)
-    }))
+    fc.assert(
+      fc.property(fc.array(operation, { maxLength: 60 }), (operations) => {
+        const it = new Conversation()
+        it.open(CLIENT)
+        const plain = new Map<string, string>()
+        for (const each of operations) expect(it.operate(each).kind).toBe(model(plain, each))
+        const listed = it.ask({ kind: 'list', from: '', limit: 1000 })
+        const sorted = [...plain].sort(([a], [b]) => (a < b ? -1 : 1))
+        expect(listed.kind === 'pairs' && listed.pairs.map((pair) => [pair.key, String(pair.value)])).toEqual(sorted)
+      }),
+    )
   })
 
   it('are listed a page at a time, however tiny they are', () => {
@@ -49,24 +58,39 @@ describe('the pairs', () => {
     it.open(CLIENT)
     for (let i = 0; i < 1500; i++) it.operate(put(String(i).padStart(5, '0'), 'x'))
     expect(it.ask({ kind: 'list', from: '00700', limit: 3 })).toMatchObject({
-      kind: 'pairs', more: true, pairs: [{ key: '00700' }, { key: '00701' }, { key: '00702' }],
+      kind: 'pairs',
+      more: true,
+      pairs: [{ key: '00700' }, { key: '00701' }, { key: '00702' }],
     })
     expect(it.ask({ kind: 'list', from: '01499', limit: 3 })).toMatchObject({ more: false, pairs: [{ key: '01499' }] })
     expect(it.machine.size).toBe(1500)
-    expect(it.restored().ask({ kind: 'list', from: '00700', limit: 3 })).toEqual(it.ask({ kind: 'list', from: '00700', limit: 3 }))
+    expect(it.restored().ask({ kind: 'list', from: '00700', limit: 3 })).toEqual(
+      it.ask({ kind: 'list', from: '00700', limit: 3 }),
+    )
   })
 
   it('of a prefix or a range are those that a filter would find', () => {
     const short = fc.string({ unit: fc.constantFrom('a', 'b', '\u{ffff}'), maxLength: 3 })
-    fc.assert(fc.property(fc.uniqueArray(short.filter((each) => each !== '')), short, short, fc.option(short), fc.nat(4), (keys, prefix, from, to, limit) => {
-      const it = new Conversation()
-      it.open(CLIENT)
-      for (const each of keys) it.operate(put(each, 'x'))
-      const expected = keys.filter((each) => each.startsWith(prefix) && each >= from && (to === null || each < to)).sort()
-      const found = it.ask({ kind: 'scan', prefix, from, to, limit })
-      expect(found.kind === 'pairs' && found.pairs.map((pair) => pair.key)).toEqual(expected.slice(0, limit))
-      expect(found).toMatchObject({ more: expected.length > limit })
-    }))
+    fc.assert(
+      fc.property(
+        fc.uniqueArray(short.filter((each) => each !== '')),
+        short,
+        short,
+        fc.option(short),
+        fc.nat(4),
+        (keys, prefix, from, to, limit) => {
+          const it = new Conversation()
+          it.open(CLIENT)
+          for (const each of keys) it.operate(put(each, 'x'))
+          const expected = keys
+            .filter((each) => each.startsWith(prefix) && each >= from && (to === null || each < to))
+            .sort()
+          const found = it.ask({ kind: 'scan', prefix, from, to, limit })
+          expect(found.kind === 'pairs' && found.pairs.map((pair) => pair.key)).toEqual(expected.slice(0, limit))
+          expect(found).toMatchObject({ more: expected.length > limit })
+        },
+      ),
+    )
   })
 
   it('grow by appending up to a limit, behind which nothing changes', () => {

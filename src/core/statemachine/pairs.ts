@@ -10,7 +10,10 @@ import { readSorted, type SnapshotWriter } from './snapshot'
 /** Bytes that appending may make of one value: it must fit into one reply. */
 export const VALUE_BYTES_MAX = 256 * 1024
 
-/** The most pairs that one scan returns. Tiny pairs cost far more time than their bytes say, and a member does nothing else meanwhile. */
+/**
+ * The most pairs that one scan returns. Tiny pairs cost far more time than their bytes say, and a member does nothing
+ * else meanwhile.
+ */
 export const SCAN_PAIRS_MAX = 4_096
 
 const printOf = (key: string, value: Uint8Array): Print => new Fingerprint().text(key).bytes(value).finish()
@@ -45,8 +48,10 @@ export class Pairs {
       case 'put':
         this.#put(key, operation.value)
         return 'done'
-      case 'delete': return this.#delete(key) ? 'done' : 'not-found'
-      case 'append': return this.#append(key, operation.value)
+      case 'delete':
+        return this.#delete(key) ? 'done' : 'not-found'
+      case 'append':
+        return this.#append(key, operation.value)
       case 'compare-and-swap':
         if (!isSame(this.get(key) ?? null, operation.expected)) return 'mismatch'
         if (operation.value === null) this.#delete(key)
@@ -83,7 +88,12 @@ export class Pairs {
   }
 
   /** Pairs of the range in order, up to both limits and `SCAN_PAIRS_MAX`, but at least one where there is one. */
-  scan(range: Range, limit: number, bytesMax: number, isShown?: (key: string) => boolean): { readonly pairs: readonly Pair[]; readonly more: boolean } {
+  scan(
+    range: Range,
+    limit: number,
+    bytesMax: number,
+    isShown?: (key: string) => boolean,
+  ): { readonly pairs: readonly Pair[]; readonly more: boolean } {
     const { prefix, from, to } = range
     const pairs: Pair[] = []
     let bytes = 0
@@ -91,7 +101,8 @@ export class Pairs {
       if (!key.startsWith(prefix) || (to !== null && key >= to)) break
       if (isShown?.(key) === false) continue
       bytes += key.length + value.length
-      if (pairs.length >= Math.min(limit, SCAN_PAIRS_MAX) || (pairs.length > 0 && bytes > bytesMax)) return { pairs, more: true }
+      if (pairs.length >= Math.min(limit, SCAN_PAIRS_MAX) || (pairs.length > 0 && bytes > bytesMax))
+        return { pairs, more: true }
       pairs.push({ key, value })
     }
     return { pairs, more: false }
@@ -107,7 +118,9 @@ export class Pairs {
   }
 
   load(reader: ByteReader): void {
-    readSorted(reader, (key) => { this.#put(key, reader.sized()) })
+    readSorted(reader, (key) => {
+      this.#put(key, reader.sized())
+    })
   }
 }
 

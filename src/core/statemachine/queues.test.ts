@@ -11,22 +11,28 @@ const opened = (): Conversation => {
 describe('a queue', () => {
   it('equals a plain array, over restores too', () => {
     const step = fc.oneof(fc.constant('take' as const), fc.constant('restore' as const), fc.nat(99).map(String))
-    fc.assert(fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-      let it = opened()
-      const plain: string[] = []
-      for (const each of steps) {
-        if (each === 'restore') it = it.restored()
-        else if (each === 'take') {
-          const first = plain.shift()
-          expect(it.operate(dequeue)).toEqual(first === undefined ? { kind: 'not-found' } : { kind: 'value', value: text(first) })
-        } else {
-          plain.push(each)
-          expect(it.operate(enqueue(each)).kind).toBe('done')
+    fc.assert(
+      fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
+        let it = opened()
+        const plain: string[] = []
+        for (const each of steps) {
+          if (each === 'restore') it = it.restored()
+          else if (each === 'take') {
+            const first = plain.shift()
+            expect(it.operate(dequeue)).toEqual(
+              first === undefined ? { kind: 'not-found' } : { kind: 'value', value: text(first) },
+            )
+          } else {
+            plain.push(each)
+            expect(it.operate(enqueue(each)).kind).toBe('done')
+          }
+          expect(it.ask({ kind: 'length', key: 'q' })).toEqual({ kind: 'number', value: plain.length })
+          expect(it.ask({ kind: 'peek', key: 'q' })).toEqual(
+            plain[0] === undefined ? { kind: 'not-found' } : { kind: 'value', value: text(plain[0]) },
+          )
         }
-        expect(it.ask({ kind: 'length', key: 'q' })).toEqual({ kind: 'number', value: plain.length })
-        expect(it.ask({ kind: 'peek', key: 'q' })).toEqual(plain[0] === undefined ? { kind: 'not-found' } : { kind: 'value', value: text(plain[0]) })
-      }
-    }))
+      }),
+    )
   })
 
   it('gives back what was taken from a long one', () => {
@@ -45,8 +51,12 @@ describe('a counter', () => {
     const it = opened()
     const most = Number.MAX_SAFE_INTEGER
     expect([add(3), add(-5), add(most), add(2), add(1), add(-most)].map((each) => it.operate(each))).toEqual([
-      { kind: 'number', value: 3 }, { kind: 'number', value: -2 }, { kind: 'number', value: most - 2 },
-      { kind: 'number', value: most }, { kind: 'limit-reached' }, { kind: 'number', value: 0 },
+      { kind: 'number', value: 3 },
+      { kind: 'number', value: -2 },
+      { kind: 'number', value: most - 2 },
+      { kind: 'number', value: most },
+      { kind: 'limit-reached' },
+      { kind: 'number', value: 0 },
     ])
     expect(it.ask({ kind: 'count', key: 'n' })).toEqual({ kind: 'number', value: 0 })
     expect(it.ask({ kind: 'count', key: 'other' })).toEqual({ kind: 'number', value: 0 })

@@ -49,7 +49,7 @@ class Queue {
     this.#head = 0
   }
 
-  * values(): Generator<Uint8Array> {
+  *values(): Generator<Uint8Array> {
     for (let at = this.#head; at < this.#items.length; at++) yield (this.#items[at] as Item).value
   }
 }
@@ -91,7 +91,11 @@ export class Queues {
   }
 
   #enqueue(key: string, queue: Queue, value: Uint8Array): void {
-    const print = new Fingerprint().text(key).number(queue.taken + queue.length + 1).bytes(value).finish()
+    const print = new Fingerprint()
+      .text(key)
+      .number(queue.taken + queue.length + 1)
+      .bytes(value)
+      .finish()
     queue.push({ value: value.slice(), a: print.a, b: print.b })
     this.#queues.set(key, queue)
     this.#sum.add(print)
@@ -127,7 +131,12 @@ export class Queues {
       const queue = new Queue(reader.varint())
       const length = reader.varint()
       // Each item has a byte at least: a count that cannot be true costs nothing.
-      if (length === 0 || length > Math.min(QUEUE_ITEMS_MAX, reader.left) || !Number.isSafeInteger(queue.taken + QUEUE_ITEMS_MAX)) reader.fail()
+      if (
+        length === 0 ||
+        length > Math.min(QUEUE_ITEMS_MAX, reader.left) ||
+        !Number.isSafeInteger(queue.taken + QUEUE_ITEMS_MAX)
+      )
+        reader.fail()
       for (let i = 0; i < length && !reader.failed; i++) this.#enqueue(key, queue, reader.sized())
     })
   }

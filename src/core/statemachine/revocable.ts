@@ -1,7 +1,7 @@
 /**
- * A state machine that can take its latest commands back: it keeps the last snapshot and the commands since, and makes the state anew
- * from both. So taking back costs a whole state, which is for whoever seldom does; not taking back costs a copy of each command and,
- * beside the state, a snapshot of it in memory.
+ * A state machine that can take its latest commands back: it keeps the last snapshot and the commands since, and makes
+ * the state anew from both. So taking back costs a whole state, which is for whoever seldom does; not taking back costs
+ * a copy of each command and, beside the state, a snapshot of it in memory.
  */
 import { assert, type Result } from '../base'
 import type { StateMachine, TentativeExecution } from './types'
@@ -25,8 +25,12 @@ export class Revocable implements StateMachine {
     this.#base = inner.snapshot()
     this.tentative = {
       apply: (command) => this.#applyAhead(command),
-      confirm: () => { this.#confirm() },
-      undo: () => { this.#undo() },
+      confirm: () => {
+        this.#confirm()
+      },
+      undo: () => {
+        this.#undo()
+      },
     }
   }
 

@@ -13,8 +13,15 @@ const opened = (limits?: ConstructorParameters<typeof Conversation>[0]): Convers
 describe('a client session', () => {
   it('applies an operation once and gives its reply again', () => {
     const it = opened()
-    expect([it.again(1, swap), it.again(1, swap), it.again(2, swap)].map(({ kind }) => kind)).toEqual(['done', 'done', 'mismatch'])
-    expect([it.again(3, add(5)), it.again(3, add(5))]).toEqual([{ kind: 'number', value: 5 }, { kind: 'number', value: 5 }])
+    expect([it.again(1, swap), it.again(1, swap), it.again(2, swap)].map(({ kind }) => kind)).toEqual([
+      'done',
+      'done',
+      'mismatch',
+    ])
+    expect([it.again(3, add(5)), it.again(3, add(5))]).toEqual([
+      { kind: 'number', value: 5 },
+      { kind: 'number', value: 5 },
+    ])
   })
 
   it('gives the reply again on a machine that was restored in between', () => {
@@ -36,7 +43,12 @@ describe('a client session', () => {
 
   it('bounds the replies it keeps, by number and by bytes', () => {
     const it = opened()
-    expect([1, 2, 3, 4].map((sequence) => it.again(sequence, put('x', '1'), 1).kind)).toEqual(['done', 'done', 'done', 'too-many-outstanding'])
+    expect([1, 2, 3, 4].map((sequence) => it.again(sequence, put('x', '1'), 1).kind)).toEqual([
+      'done',
+      'done',
+      'done',
+      'too-many-outstanding',
+    ])
     const other = opened({ replyBytesMax: 10 })
     for (const sequence of [1, 2]) other.again(sequence, enqueue('0123456789'))
     expect([3, 4].map((sequence) => other.again(sequence, dequeue, 3).kind)).toEqual(['value', 'too-many-outstanding'])
@@ -60,7 +72,12 @@ describe('a client session', () => {
     const other = it.restored()
     for (const each of [it, other]) {
       each.open(D)
-      expect([A, B, C, D].map((id) => each.again(1, swap, 1, id).kind)).toEqual(['session-expired', 'mismatch', 'done', 'mismatch'])
+      expect([A, B, C, D].map((id) => each.again(1, swap, 1, id).kind)).toEqual([
+        'session-expired',
+        'mismatch',
+        'done',
+        'mismatch',
+      ])
     }
   })
 
@@ -79,12 +96,16 @@ describe('a client session', () => {
 
   it('is never opened again, however many ended since', () => {
     const it = new Conversation({ endedMax: 2 })
-    const past = [{ kind: 'open-session', clientId: A, after: 0 }, { kind: 'operate', clientId: A, sequence: 1, lowestOutstanding: 1, operation: add(1) }] as const
+    const past = [
+      { kind: 'open-session', clientId: A, after: 0 },
+      { kind: 'operate', clientId: A, sequence: 1, lowestOutstanding: 1, operation: add(1) },
+    ] as const
     for (const command of past) it.send(command)
     it.send({ kind: 'close-session', clientId: A })
     for (const clientId of [B, C, D]) {
       const reply = it.send({ kind: 'open-session', clientId, after: 0 })
-      if (reply.kind === 'open-after') expect(it.send({ kind: 'open-session', clientId, after: reply.place }).kind).toBe('done')
+      if (reply.kind === 'open-after')
+        expect(it.send({ kind: 'open-session', clientId, after: reply.place }).kind).toBe('done')
       it.send({ kind: 'close-session', clientId })
     }
     for (const each of [it, it.restored({ endedMax: 2 })]) {
@@ -146,7 +167,10 @@ describe('a single operation', () => {
     expect(reply).toEqual({ kind: 'value', value: text('00000000') })
     for (const each of [it, it.restored({})]) {
       expect(each.once(dequeue, A)).toEqual(reply)
-      expect([each.ask({ kind: 'length', key: 'q' }), each.ask({ kind: 'sessions' })]).toEqual([{ kind: 'number', value: 2 }, { kind: 'sessions', sessions: [] }])
+      expect([each.ask({ kind: 'length', key: 'q' }), each.ask({ kind: 'sessions' })]).toEqual([
+        { kind: 'number', value: 2 },
+        { kind: 'sessions', sessions: [] },
+      ])
       expect(each.open(A)).toEqual(['session-expired'])
     }
     expect(it.restored({}).machine.hash()).toBe(it.machine.hash())
@@ -155,14 +179,20 @@ describe('a single operation', () => {
   it('is known to have been applied after newer replies took the room of its own', () => {
     const it = filled({ replyBytesMax: 10 })
     expect([it.once(dequeue, A).kind, it.once(dequeue, CLIENT).kind]).toEqual(['value', 'value'])
-    for (const each of [it, it.restored({ replyBytesMax: 10 })]) expect([each.once(dequeue, A).kind, each.once(dequeue, CLIENT).kind]).toEqual(['already-answered', 'value'])
+    for (const each of [it, it.restored({ replyBytesMax: 10 })])
+      expect([each.once(dequeue, A).kind, each.once(dequeue, CLIENT).kind]).toEqual(['already-answered', 'value'])
   })
 
   it('is refused after its id is forgotten, however late it arrives', () => {
     const it = filled({ endedMax: 2 })
     const after = it.place()
-    expect([A, CLIENT, THIRD].map((clientId) => it.once(dequeue, clientId, Math.max(after, it.place())).kind)).toEqual(['value', 'value', 'value'])
-    for (const each of [it, it.restored({ endedMax: 2 })]) expect(each.once(dequeue, A, after).kind).toBe('session-expired')
+    expect([A, CLIENT, THIRD].map((clientId) => it.once(dequeue, clientId, Math.max(after, it.place())).kind)).toEqual([
+      'value',
+      'value',
+      'value',
+    ])
+    for (const each of [it, it.restored({ endedMax: 2 })])
+      expect(each.once(dequeue, A, after).kind).toBe('session-expired')
   })
 
   it('never uses the id of an open session, and never a lock', () => {

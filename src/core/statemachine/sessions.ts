@@ -1,11 +1,13 @@
 /**
- * Client sessions (Ongaro's thesis, section 6.3): the reply to every operation that its client may still ask for again is
- * kept, so that an operation sent twice is applied once. Sessions are opened and ended through the log and evicted oldest-used
- * first, all part of the replicated state. The ids of those that ended are remembered for long, so that commands of theirs that
- * arrive late find no new session to be applied in. Behind those that are forgotten lies a floor: what was opened before it is opened no more.
+ * Client sessions (Ongaro's thesis, section 6.3): the reply to every operation that its client may still ask for again
+ * is kept, so that an operation sent twice is applied once. Sessions are opened and ended through the log and evicted
+ * oldest-used first, all part of the replicated state. The ids of those that ended are remembered for long, so that
+ * commands of theirs that arrive late find no new session to be applied in. Behind those that are forgotten lies a
+ * floor: what was opened before it is opened no more.
  *
- * A client with a single operation needs no session: the operation is sent with `once`, and its reply is kept with the id as with an ended one. So a
- * retry finds the reply, then (once newer replies took its room) only that there was one, and finally, when the id is forgotten, is refused by the floor.
+ * A client with a single operation needs no session: the operation is sent with `once`, and its reply is kept with the
+ * id as with an ended one. So a retry finds the reply, then (once newer replies took its room) only that there was one,
+ * and finally, when the id is forgotten, is refused by the floor.
  */
 import type { ByteReader } from '../base'
 import { CLIENT_ID_BYTES, readPackedClientId, unpackClientId } from './client-id'
@@ -24,7 +26,12 @@ export interface SessionLimits {
   readonly endedMax: number
 }
 
-export const SESSION_LIMITS: SessionLimits = { sessionsMax: 4096, outstandingMax: 256, replyBytesMax: 4 * 1024 * 1024, endedMax: 16_384 }
+export const SESSION_LIMITS: SessionLimits = {
+  sessionsMax: 4096,
+  outstandingMax: 256,
+  replyBytesMax: 4 * 1024 * 1024,
+  endedMax: 16_384,
+}
 
 class Session {
   /** Replies below this sequence are no longer wanted. */
@@ -62,7 +69,9 @@ class Session {
   }
 }
 
-export type SessionAnswer = { readonly kind: 'fresh'; readonly session: Session } | { readonly kind: 'answered'; readonly reply: Uint8Array }
+export type SessionAnswer =
+  | { readonly kind: 'fresh'; readonly session: Session }
+  | { readonly kind: 'answered'; readonly reply: Uint8Array }
   | { readonly kind: 'session-expired' | 'already-answered' | 'too-many-outstanding' }
 
 const EXPIRED = { kind: 'session-expired' } as const
@@ -76,7 +85,10 @@ export class Sessions {
   readonly #sessions = new Map<string, Session>()
   /** When each ended, in that order. */
   readonly #ended = new Map<string, number>()
-  /** When the last one ended whose id is forgotten; null until a client says after which end its session begins, for logs of earlier versions know no floor. */
+  /**
+   * When the last one ended whose id is forgotten; null until a client says after which end its session begins, for
+   * logs of earlier versions know no floor.
+   */
   #floor: number | null = null
   /** Replies to single operations by client id, the oldest first. Each id is in `#ended` as well. */
   readonly #single = new Map<string, Uint8Array>()
@@ -96,7 +108,8 @@ export class Sessions {
     if (this.#ended.has(clientId)) return 'session-expired'
     if (after !== null) this.#floor ??= this.#lowestFloor()
     const begins = after ?? 0
-    const isRefused = this.#floor !== null && (begins < this.#floor || begins > this.#clock) && !this.#sessions.has(clientId)
+    const isRefused =
+      this.#floor !== null && (begins < this.#floor || begins > this.#clock) && !this.#sessions.has(clientId)
     if (isRefused) return after === null ? 'session-expired' : { kind: 'open-after', place: this.#floor as number }
     this.#touch(clientId, this.#sessions.get(clientId) ?? new Session())
     if (this.#sessions.size <= this.#limits.sessionsMax) return 'done'
@@ -169,7 +182,10 @@ export class Sessions {
     this.#sum.subtract(replyPrint(clientId, reply))
   }
 
-  /** Where none was kept: while there is room none was forgotten, and what was forgotten ended before the oldest that is remembered. */
+  /**
+   * Where none was kept: while there is room none was forgotten, and what was forgotten ended before the oldest that is
+   * remembered.
+   */
   #lowestFloor(): number {
     const [oldest = 0] = this.#ended.values()
     return this.#ended.size < this.#limits.endedMax ? 0 : oldest
@@ -189,7 +205,10 @@ export class Sessions {
     this.#changed.set(clientId, session)
   }
 
-  /** Decides on an operation: to be applied, or the reply that it already has. The reply to a fresh one is to be kept in the session. */
+  /**
+   * Decides on an operation: to be applied, or the reply that it already has. The reply to a fresh one is to be kept in
+   * the session.
+   */
   admit(clientId: string, sequence: number, lowestOutstanding: number): SessionAnswer {
     const session = this.#sessions.get(clientId)
     if (!session) return EXPIRED
@@ -198,7 +217,8 @@ export class Sessions {
     if (sequence < session.lowest) return ALREADY
     const reply = session.replies.get(sequence)
     if (reply) return { kind: 'answered', reply }
-    const isFull = session.replies.size >= this.#limits.outstandingMax || session.replyBytes >= this.#limits.replyBytesMax
+    const isFull =
+      session.replies.size >= this.#limits.outstandingMax || session.replyBytes >= this.#limits.replyBytesMax
     return isFull ? TOO_MANY : { kind: 'fresh', session }
   }
 
@@ -228,13 +248,17 @@ export class Sessions {
     for (const [clientId, { lowest, lastUse, replies }] of this.#sessions) {
       out.clientId(clientId).varint(lowest).varint(lastUse)
       out.varint(replies.size)
-      for (const sequence of [...replies.keys()].sort((one, other) => one - other)) out.varint(sequence).sized(replies.get(sequence) as Uint8Array)
+      for (const sequence of [...replies.keys()].sort((one, other) => one - other))
+        out.varint(sequence).sized(replies.get(sequence) as Uint8Array)
     }
     out.varint(this.#ended.size)
     for (const [clientId, at] of this.#ended) out.clientId(clientId).varint(at)
   }
 
-  /** What earlier versions do not know goes after all parts, and only where there is any: so a state of theirs has the same bytes in every version. */
+  /**
+   * What earlier versions do not know goes after all parts, and only where there is any: so a state of theirs has the
+   * same bytes in every version.
+   */
   saveRest(out: SnapshotWriter): void {
     if (this.#floor !== null) out.varint(this.#floor)
     if (this.#single.size === 0) return
@@ -304,5 +328,7 @@ function readSession(reader: ByteReader): Session {
   return session
 }
 
-const endedPrint = (clientId: string, at: number): Fingerprint => new Fingerprint().byte(0xff).text(clientId).number(at).finish()
-const replyPrint = (clientId: string, reply: Uint8Array): Fingerprint => new Fingerprint().byte(0xfe).text(clientId).bytes(reply).finish()
+const endedPrint = (clientId: string, at: number): Fingerprint =>
+  new Fingerprint().byte(0xff).text(clientId).number(at).finish()
+const replyPrint = (clientId: string, reply: Uint8Array): Fingerprint =>
+  new Fingerprint().byte(0xfe).text(clientId).bytes(reply).finish()

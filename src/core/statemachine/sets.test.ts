@@ -6,9 +6,18 @@ import { holdsSets } from './snapshot'
 it('a set holds each element once, survives a snapshot, and leaves the earlier format once it is empty', () => {
   const talk = new Conversation()
   talk.open(CLIENT)
-  const all = (kind: 'set-add' | 'set-remove', ...elements: string[]): string[] => elements.map((element) => talk.operate({ kind, key: 's', value: text(element) }).kind)
-  expect(all('set-add', 'b', 'a', 'b', 'x'.repeat(ELEMENT_BYTES_MAX + 1))).toEqual(['done', 'done', 'done', 'limit-reached'])
-  expect(talk.restored().ask({ kind: 'elements', key: 's' })).toEqual({ kind: 'elements', elements: [text('a'), text('b')] })
+  const all = (kind: 'set-add' | 'set-remove', ...elements: string[]): string[] =>
+    elements.map((element) => talk.operate({ kind, key: 's', value: text(element) }).kind)
+  expect(all('set-add', 'b', 'a', 'b', 'x'.repeat(ELEMENT_BYTES_MAX + 1))).toEqual([
+    'done',
+    'done',
+    'done',
+    'limit-reached',
+  ])
+  expect(talk.restored().ask({ kind: 'elements', key: 's' })).toEqual({
+    kind: 'elements',
+    elements: [text('a'), text('b')],
+  })
   expect(talk.restored().machine.hash()).toBe(talk.machine.hash())
   expect(all('set-remove', 'a', 'a', 'b')).toEqual(['done', 'not-found', 'done'])
   expect(holdsSets(talk.machine.snapshot())).toBe(false)

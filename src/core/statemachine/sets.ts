@@ -19,7 +19,7 @@ export class Sets {
   }
 
   elements(key: string): Uint8Array[] {
-    return [...this.#sets.get(key) ?? []].sort().map(fromHex)
+    return [...(this.#sets.get(key) ?? [])].sort().map(fromHex)
   }
 
   keys(): Iterable<string> {
@@ -58,7 +58,10 @@ export class Sets {
   }
 
   save(out: SnapshotWriter): void {
-    if (this.size > 0) out.list([...this.#sets.keys()].sort(), (key) => out.text(key).list(this.elements(key), (element) => out.sized(element)))
+    if (this.size > 0)
+      out.list([...this.#sets.keys()].sort(), (key) =>
+        out.text(key).list(this.elements(key), (element) => out.sized(element)),
+      )
   }
 
   load(reader: ByteReader): void {

@@ -1,6 +1,6 @@
 /**
- * The form of a snapshot: magic, version, the parts of the state, and a checksum of all before it, 8 bytes. Equal states give equal
- * bytes: everything that has an order of its own keeps it, everything else is sorted by its key.
+ * The form of a snapshot: magic, version, the parts of the state, and a checksum of all before it, 8 bytes. Equal
+ * states give equal bytes: everything that has an order of its own keeps it, everything else is sorted by its key.
  */
 import { ByteReader, ByteWriter, utf8Encode } from '../base'
 import { writePackedClientId } from './client-id'
@@ -37,7 +37,12 @@ export class SnapshotWriter extends ByteWriter {
 /** A reader of the parts; null where the frame around them is not that of a snapshot. */
 export function openSnapshot(bytes: Uint8Array): ByteReader | null {
   const end = bytes.length - CHECKSUM_BYTES
-  if (end < HEADER_BYTES || MAGIC.some((byte, i) => bytes[i] !== byte) || (bytes[MAGIC.length] !== VERSION && !holdsSets(bytes))) return null
+  if (
+    end < HEADER_BYTES ||
+    MAGIC.some((byte, i) => bytes[i] !== byte) ||
+    (bytes[MAGIC.length] !== VERSION && !holdsSets(bytes))
+  )
+    return null
   const { a, b } = checksum(bytes.subarray(0, end))
   for (let i = 0; i < CHECKSUM_BYTES; i++) {
     if (bytes[end + i] !== (((i < 4 ? a : b) >>> (24 - 8 * (i % 4))) & 0xff)) return null
@@ -49,7 +54,9 @@ export const holdsSets = (snapshot: Uint8Array): boolean => snapshot[MAGIC.lengt
 
 const checksum = (bytes: Uint8Array): Fingerprint => new Fingerprint().bytes(bytes).finish()
 
-/** A count of parts that each begin with their key, in rising order of the keys; fails the reader on any other order. */
+/**
+ * A count of parts that each begin with their key, in rising order of the keys; fails the reader on any other order.
+ */
 export function readSorted(reader: ByteReader, read: (key: string) => void): void {
   const count = reader.varint()
   let last = ''

@@ -2,7 +2,8 @@ import { expect, it } from 'vitest'
 import { encodeCommand, ReplicatedMachine, Revocable, VALUE_BYTES_MAX, type Operation, type Transaction } from './index'
 import { add, CLIENT, Conversation, put, text } from './machine.fixture'
 
-const transact = (parts: Partial<Transaction>) => ({ kind: 'transact', transaction: { expect: [], read: [], write: [], ...parts } }) satisfies Operation
+const transact = (parts: Partial<Transaction>) =>
+  ({ kind: 'transact', transaction: { expect: [], read: [], write: [], ...parts } }) satisfies Operation
 const PAY = { kind: 'put', key: 'ann', value: text('090') } as const
 
 function bank(): Conversation {
@@ -15,18 +16,46 @@ function bank(): Conversation {
 it('makes all writes, reads what was there before them, and answers a retry the same', () => {
   const talk = bank()
   const transfer = transact({
-    expect: [{ key: 'ann', value: text('100') }, { key: 'receipt', value: null }], read: ['ann', 'ben'],
-    write: [PAY, { kind: 'append', key: 'ben', value: text('10') }, { kind: 'delete', key: 'nothing' }, { kind: 'add', key: 'ann', delta: 1 }],
+    expect: [
+      { key: 'ann', value: text('100') },
+      { key: 'receipt', value: null },
+    ],
+    read: ['ann', 'ben'],
+    write: [
+      PAY,
+      { kind: 'append', key: 'ben', value: text('10') },
+      { kind: 'delete', key: 'nothing' },
+      { kind: 'add', key: 'ann', delta: 1 },
+    ],
   })
   const reply = { kind: 'transacted', values: [text('100'), null] }
   expect([talk.once(transfer), talk.restored().once(transfer)]).toEqual([reply, reply])
-  expect(talk.operate(transact({ read: ['ann', 'ben'] }))).toEqual({ kind: 'transacted', values: [text('090'), text('10')] })
+  expect(talk.operate(transact({ read: ['ann', 'ben'] }))).toEqual({
+    kind: 'transacted',
+    values: [text('090'), text('10')],
+  })
   expect(talk.ask({ kind: 'count', key: 'ann' })).toEqual({ kind: 'number', value: 1 })
 })
 
 it.each<[string, Partial<Transaction>, string, string]>([
-  ['a key holds something else', { expect: [{ key: 'ann', value: text('100') }, { key: 'ben', value: text('') }], write: [PAY] }, 'mismatch', 'ben'],
-  ['an append would be too large', { write: [PAY, { kind: 'append', key: 'full', value: text('!') }] }, 'limit-reached', 'full'],
+  [
+    'a key holds something else',
+    {
+      expect: [
+        { key: 'ann', value: text('100') },
+        { key: 'ben', value: text('') },
+      ],
+      write: [PAY],
+    },
+    'mismatch',
+    'ben',
+  ],
+  [
+    'an append would be too large',
+    { write: [PAY, { kind: 'append', key: 'full', value: text('!') }] },
+    'limit-reached',
+    'full',
+  ],
   ['a counter would be too large', { write: [PAY, { kind: 'add', key: 'n', delta: 1 }] }, 'limit-reached', 'n'],
   ['the reply would be too large', { read: ['ann', 'full'], write: [PAY] }, 'limit-reached', 'full'],
 ])('changes nothing and names the key when %s', (_, parts, why, key) => {
@@ -48,7 +77,14 @@ it.each<[string, Partial<Transaction>]>([
 it('a tentative transaction is taken back whole', () => {
   const machine = new Revocable(new ReplicatedMachine())
   const before = machine.snapshot()
-  machine.tentative.apply(encodeCommand({ kind: 'once', clientId: CLIENT, after: 0, operation: transact({ write: [PAY, { kind: 'add', key: 'n', delta: 1 }] }) }))
+  machine.tentative.apply(
+    encodeCommand({
+      kind: 'once',
+      clientId: CLIENT,
+      after: 0,
+      operation: transact({ write: [PAY, { kind: 'add', key: 'n', delta: 1 }] }),
+    }),
+  )
   machine.tentative.undo()
   expect(machine.snapshot()).toEqual(before)
 })

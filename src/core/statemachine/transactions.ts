@@ -31,10 +31,16 @@ export const TRANSACTION_LIMITS = {
 } as const
 
 /** Returns the names of its keys and counters, each once, the written ones first. */
-export const keysOf = ({ expect, read, write }: Transaction): string[] => [...new Set([...write.map(({ key }) => key), ...expect.map(({ key }) => key), ...read])]
+export const keysOf = ({ expect, read, write }: Transaction): string[] => [
+  ...new Set([...write.map(({ key }) => key), ...expect.map(({ key }) => key), ...read]),
+]
 
-/** Returns what counts against `keysMax`. A key that is read twice is answered twice, so it counts twice among the reads. */
-export const keyCountOf = (transaction: Transaction): number => Math.max(keysOf(transaction).length, transaction.read.length)
+/**
+ * Returns what counts against `keysMax`. A key that is read twice is answered twice, so it counts twice among the
+ * reads.
+ */
+export const keyCountOf = (transaction: Transaction): number =>
+  Math.max(keysOf(transaction).length, transaction.read.length)
 
 /** Returns the position of the first write that changes what an earlier one changes, or -1. */
 export function secondWriteIn(write: readonly TransactionWrite[]): number {
@@ -66,7 +72,12 @@ export function readTransaction(reader: ByteReader): Transaction {
     read: reader.list(readKey),
     write: reader.list(readWrite),
   }
-  if (reader.at - from > TRANSACTION_LIMITS.bytesMax || keyCountOf(transaction) > TRANSACTION_LIMITS.keysMax || secondWriteIn(transaction.write) >= 0) reader.fail()
+  if (
+    reader.at - from > TRANSACTION_LIMITS.bytesMax ||
+    keyCountOf(transaction) > TRANSACTION_LIMITS.keysMax ||
+    secondWriteIn(transaction.write) >= 0
+  )
+    reader.fail()
   return transaction
 }
 

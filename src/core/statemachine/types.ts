@@ -13,7 +13,9 @@ export interface StateMachine {
   snapshot(): Uint8Array
   /** Replaces the whole state. Fails, and leaves the state as it was, where the bytes are no snapshot. */
   restore(snapshot: Uint8Array): Result<undefined, 'corrupt'>
-  /** Equal on two nodes that applied the same commands; 16 hexadecimal digits. What is applied tentatively is not in it. */
+  /**
+   * Equal on two nodes that applied the same commands; 16 hexadecimal digits. What is applied tentatively is not in it.
+   */
   hash(): string
   /** For protocols that execute before a decision. Null or absent: it cannot take commands back. */
   readonly tentative?: TentativeExecution | null

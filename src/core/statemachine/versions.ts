@@ -32,7 +32,10 @@ const OUTCOMES = ['open', 'later-stamp', 'higher-name', 'joined'] as const
 /** Writes of one key of which none had seen another. */
 export interface Conflict {
   readonly key: string
-  /** `open`: siblings wait for a person. `later-stamp`, `higher-name`: why the last write won. `joined`: a write replaced the siblings. */
+  /**
+   * `open`: siblings wait for a person. `later-stamp`, `higher-name`: why the last write won. `joined`: a write
+   * replaced the siblings.
+   */
   readonly outcome: (typeof OUTCOMES)[number]
   /** When the versions met at the member that tells of them. */
   readonly sinceMs: number
@@ -41,11 +44,24 @@ export interface Conflict {
   readonly winner: Excerpt | null
 }
 
-export const writeOrigin = (writer: ByteWriter, { dot, stamp, atMs, by }: Origin): ByteWriter => writeClientId(writeDot(writer, dot).varint(stamp).varint(atMs), by)
-export const readOrigin = (reader: ByteReader): Origin => ({ dot: readDot(reader), stamp: reader.varint(), atMs: reader.varint(), by: readClientId(reader) })
+export const writeOrigin = (writer: ByteWriter, { dot, stamp, atMs, by }: Origin): ByteWriter =>
+  writeClientId(writeDot(writer, dot).varint(stamp).varint(atMs), by)
+export const readOrigin = (reader: ByteReader): Origin => ({
+  dot: readDot(reader),
+  stamp: reader.varint(),
+  atMs: reader.varint(),
+  by: readClientId(reader),
+})
 
-export const versionOf = ({ dot, stamp, atMs, by }: Origin, value: Uint8Array | null): Version => ({ dot, stamp, atMs, by, value })
-export const writeVersion = (writer: ByteWriter, version: Version): ByteWriter => writeOptional(writeOrigin(writer, version), version.value)
+export const versionOf = ({ dot, stamp, atMs, by }: Origin, value: Uint8Array | null): Version => ({
+  dot,
+  stamp,
+  atMs,
+  by,
+  value,
+})
+export const writeVersion = (writer: ByteWriter, version: Version): ByteWriter =>
+  writeOptional(writeOrigin(writer, version), version.value)
 
 /** The value is a copy: versions outlive their frames. */
 export function readVersion(reader: ByteReader): Version {
@@ -54,16 +70,27 @@ export function readVersion(reader: ByteReader): Version {
   return versionOf(origin, value && new Uint8Array(value))
 }
 
-const writeExcerpt = (writer: ByteWriter, excerpt: Excerpt): ByteWriter => writeVersion(writer, excerpt).varint(excerpt.bytes)
+const writeExcerpt = (writer: ByteWriter, excerpt: Excerpt): ByteWriter =>
+  writeVersion(writer, excerpt).varint(excerpt.bytes)
 const readExcerpt = (reader: ByteReader): Excerpt => ({ ...readVersion(reader), bytes: reader.varint() })
 
 export function writeConflict(writer: ByteWriter, { key, outcome, sinceMs, versions, winner }: Conflict): void {
-  writer.byte(OUTCOMES.indexOf(outcome)).text(key).varint(sinceMs).list(versions, (each) => writeExcerpt(writer, each))
+  writer
+    .byte(OUTCOMES.indexOf(outcome))
+    .text(key)
+    .varint(sinceMs)
+    .list(versions, (each) => writeExcerpt(writer, each))
   if (winner) writeExcerpt(writer, winner)
 }
 
 export function readConflict(reader: ByteReader): Conflict {
   const outcome = OUTCOMES[reader.byte()]
   if (outcome === undefined) reader.fail()
-  return { outcome: outcome ?? 'open', key: readKey(reader), sinceMs: reader.varint(), versions: reader.list(readExcerpt), winner: outcome === 'open' ? null : readExcerpt(reader) }
+  return {
+    outcome: outcome ?? 'open',
+    key: readKey(reader),
+    sinceMs: reader.varint(),
+    versions: reader.list(readExcerpt),
+    winner: outcome === 'open' ? null : readExcerpt(reader),
+  }
 }

@@ -3,17 +3,19 @@ import { expect, test } from 'vitest'
 import { framed, FrameReader } from './frames'
 
 test('frames come out as they went in, however the stream is cut', () => {
-  fc.assert(fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), fc.array(fc.nat(30)), (frames, cuts) => {
-    const bytes = framed(frames)
-    const reader = new FrameReader(40)
-    const read: Uint8Array[] = []
-    let at = 0
-    for (const cut of [...cuts, bytes.length]) {
-      expect(reader.push(bytes.subarray(at, at + cut), (frame) => read.push(Uint8Array.from(frame)))).toBe(true)
-      at += cut
-    }
-    expect(read).toEqual(frames)
-  }))
+  fc.assert(
+    fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), fc.array(fc.nat(30)), (frames, cuts) => {
+      const bytes = framed(frames)
+      const reader = new FrameReader(40)
+      const read: Uint8Array[] = []
+      let at = 0
+      for (const cut of [...cuts, bytes.length]) {
+        expect(reader.push(bytes.subarray(at, at + cut), (frame) => read.push(Uint8Array.from(frame)))).toBe(true)
+        at += cut
+      }
+      expect(read).toEqual(frames)
+    }),
+  )
 })
 
 test('a frame over the limit breaks the stream for good, whole or in pieces', () => {
@@ -22,7 +24,8 @@ test('a frame over the limit breaks the stream for good, whole or in pieces', ()
     const reader = new FrameReader(8)
     const lengths: number[] = []
     let sound = true
-    for (let at = 0; at < bytes.length; at += size) sound = reader.push(bytes.subarray(at, at + size), (frame) => lengths.push(frame.length))
+    for (let at = 0; at < bytes.length; at += size)
+      sound = reader.push(bytes.subarray(at, at + size), (frame) => lengths.push(frame.length))
     expect(sound).toBe(false)
     expect(lengths).toEqual([3])
   }

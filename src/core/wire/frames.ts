@@ -11,11 +11,15 @@ export function writeFramePrefix(target: Uint8Array, at: number, length: number)
 }
 
 const lengthAt = (bytes: Uint8Array, at: number): number =>
-  ((bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24)) >>> 0
+  ((bytes[at] as number) |
+    ((bytes[at + 1] as number) << 8) |
+    ((bytes[at + 2] as number) << 16) |
+    ((bytes[at + 3] as number) << 24)) >>>
+  0
 
 /**
- * Collects frames from chunks of any size. Frames are views of the chunk where it holds them whole. Once a frame is over
- * the limit the stream has no meaning any more: `push` answers false, then and ever after.
+ * Collects frames from chunks of any size. Frames are views of the chunk where it holds them whole. Once a frame is
+ * over the limit the stream has no meaning any more: `push` answers false, then and ever after.
  */
 export class FrameReader {
   /** Largest frame accepted, in bytes; may be raised once the other end is known. */
@@ -39,7 +43,10 @@ export class FrameReader {
     let at = this.finishPartial(chunk, onFrame)
     while (!this.broken && chunk.length - at >= FRAME_PREFIX_BYTES) {
       const length = lengthAt(chunk, at)
-      if (length > this.frameBytesMax) { this.broken = true; break }
+      if (length > this.frameBytesMax) {
+        this.broken = true
+        break
+      }
       const begin = at + FRAME_PREFIX_BYTES
       if (chunk.length - begin < length) {
         this.begin(length, chunk.subarray(begin))
@@ -63,11 +70,15 @@ export class FrameReader {
   private finishPartial(chunk: Uint8Array, onFrame: (frame: Uint8Array) => void): number {
     let at = 0
     if (this.partial === null && this.prefixFilled > 0) {
-      while (this.prefixFilled < FRAME_PREFIX_BYTES && at < chunk.length) this.prefix[this.prefixFilled++] = chunk[at++] as number
+      while (this.prefixFilled < FRAME_PREFIX_BYTES && at < chunk.length)
+        this.prefix[this.prefixFilled++] = chunk[at++] as number
       if (this.prefixFilled < FRAME_PREFIX_BYTES) return at
       const length = lengthAt(this.prefix, 0)
       this.prefixFilled = 0
-      if (length > this.frameBytesMax) { this.broken = true; return at }
+      if (length > this.frameBytesMax) {
+        this.broken = true
+        return at
+      }
       this.begin(length, new Uint8Array(0))
     }
     if (this.partial === null) return at

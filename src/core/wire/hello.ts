@@ -1,14 +1,18 @@
 /**
- * The first frame each way, once both ends have proved that they belong to the cluster. The dialer says who it is and whom it means; the other end
- * says who it is, or why it refuses. Each name comes with the salt under which the certificate holds it (runtime/trust).
- * A wrong node or version is a mistake in somebody's configuration, and both ends get to know it in words.
+ * The first frame each way, once both ends have proved that they belong to the cluster. The dialer says who it is and
+ * whom it means; the other end says who it is, or why it refuses. Each name comes with the salt under which the
+ * certificate holds it (runtime/trust). A wrong node or version is a mistake in somebody's configuration, and both ends
+ * get to know it in words.
  */
 import { ByteReader, ByteWriter } from '../base'
 
 const MAGIC = 0x51
 export const PROTOCOL_VERSION = 3
 
-/** The `protocol` of the members of a sharded cluster and of its clients. A client or member that knows of one group only never says it, and is refused. */
+/**
+ * The `protocol` of the members of a sharded cluster and of its clients. A client or member that knows of one group
+ * only never says it, and is refused.
+ */
 export const SHARDED_PROTOCOL = 'raft-shards'
 
 export interface Hello {
@@ -19,7 +23,10 @@ export interface Hello {
   readonly from: string
   /** Empty where a client takes any node. */
   readonly to: string
-  /** The consensus protocol that the dialer speaks or believes in; empty where a client takes any whose leader answers for all. */
+  /**
+   * The consensus protocol that the dialer speaks or believes in; empty where a client takes any whose leader answers
+   * for all.
+   */
   readonly protocol: string
   readonly salt: string
 }
@@ -53,12 +60,24 @@ export function decodeHello(frame: Uint8Array): Hello | undefined {
   const magic = reader.byte()
   const version = reader.byte()
   const kind = KINDS[reader.byte()]
-  const hello = { version, clusterId: reader.text(), from: reader.text(), to: reader.text(), protocol: reader.text(), salt: reader.text() }
+  const hello = {
+    version,
+    clusterId: reader.text(),
+    from: reader.text(),
+    to: reader.text(),
+    protocol: reader.text(),
+    salt: reader.text(),
+  }
   return magic === MAGIC && kind !== undefined && reader.finished ? { ...hello, kind } : undefined
 }
 
 export const encodeWelcome = (welcome: Welcome): Uint8Array =>
-  encode(welcome.version, welcome.refusal === null ? 0 : 1 + REFUSALS.indexOf(welcome.refusal), [welcome.clusterId, welcome.nodeId, welcome.protocol, welcome.salt])
+  encode(welcome.version, welcome.refusal === null ? 0 : 1 + REFUSALS.indexOf(welcome.refusal), [
+    welcome.clusterId,
+    welcome.nodeId,
+    welcome.protocol,
+    welcome.salt,
+  ])
 
 export function decodeWelcome(frame: Uint8Array): Welcome | undefined {
   const reader = new ByteReader(frame)
@@ -66,20 +85,34 @@ export function decodeWelcome(frame: Uint8Array): Welcome | undefined {
   const version = reader.byte()
   const code = reader.byte()
   const refusal = code === 0 ? null : REFUSALS[code - 1]
-  const welcome = { version, clusterId: reader.text(), nodeId: reader.text(), protocol: reader.text(), salt: reader.text() }
+  const welcome = {
+    version,
+    clusterId: reader.text(),
+    nodeId: reader.text(),
+    protocol: reader.text(),
+    salt: reader.text(),
+  }
   return magic === MAGIC && refusal !== undefined && reader.finished ? { ...welcome, refusal } : undefined
 }
 
 /** Why the other end refused, for a person. */
 export function refusalText(welcome: Welcome): string {
   switch (welcome.refusal) {
-    case null: return 'accepted'
-    case 'version': return `it speaks version ${welcome.version} of the protocol, this node version ${PROTOCOL_VERSION}`
-    case 'cluster': return `it belongs to cluster ${welcome.clusterId}`
-    case 'node': return `it is node ${welcome.nodeId}`
-    case 'stranger': return 'it does not know this node as a member'
-    case 'protocol': return `its group runs ${welcome.protocol}`
-    case 'identity': return 'the certificate shown to it was made for another name'
-    case 'full': return 'it has as many clients as it takes'
+    case null:
+      return 'accepted'
+    case 'version':
+      return `it speaks version ${welcome.version} of the protocol, this node version ${PROTOCOL_VERSION}`
+    case 'cluster':
+      return `it belongs to cluster ${welcome.clusterId}`
+    case 'node':
+      return `it is node ${welcome.nodeId}`
+    case 'stranger':
+      return 'it does not know this node as a member'
+    case 'protocol':
+      return `its group runs ${welcome.protocol}`
+    case 'identity':
+      return 'the certificate shown to it was made for another name'
+    case 'full':
+      return 'it has as many clients as it takes'
   }
 }

@@ -11,7 +11,10 @@ const FORMS = { none: 0, index: 1, vector: 2 } as const
 function writePosition(writer: ByteWriter, position: Position | null): ByteWriter {
   if (position === null) return writer.byte(FORMS.none)
   if ('index' in position) return writer.byte(FORMS.index).text(position.lineage).varint(position.index)
-  return writer.byte(FORMS.vector).text(position.lineage).list([...position.vector], ([name, number]) => writer.text(name).varint(number))
+  return writer
+    .byte(FORMS.vector)
+    .text(position.lineage)
+    .list([...position.vector], ([name, number]) => writer.text(name).varint(number))
 }
 
 function readPosition(reader: ByteReader): Position | null {
@@ -26,7 +29,8 @@ function readPosition(reader: ByteReader): Position | null {
   return { lineage, vector }
 }
 
-export const writeDemand = (writer: ByteWriter, { level, after }: Demand): ByteWriter => writePosition(writer.byte(LEVELS.indexOf(level)), after)
+export const writeDemand = (writer: ByteWriter, { level, after }: Demand): ByteWriter =>
+  writePosition(writer.byte(LEVELS.indexOf(level)), after)
 
 export function readDemand(reader: ByteReader): Demand | undefined {
   const level = LEVELS[reader.byte()]
@@ -35,7 +39,8 @@ export function readDemand(reader: ByteReader): Demand | undefined {
 }
 
 /** An age is rounded up. 0 stands for unknown. */
-export const writeStanding = (writer: ByteWriter, { position, ageMs }: Standing): ByteWriter => writePosition(writer, position).varint(ageMs === null ? 0 : Math.ceil(ageMs) + 1)
+export const writeStanding = (writer: ByteWriter, { position, ageMs }: Standing): ByteWriter =>
+  writePosition(writer, position).varint(ageMs === null ? 0 : Math.ceil(ageMs) + 1)
 
 export function readStanding(reader: ByteReader): Standing | undefined {
   const position = readPosition(reader)

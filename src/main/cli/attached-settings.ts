@@ -28,61 +28,146 @@ const identity = ({ id, name, engine }: ClusterInfo) => ({ id, name, engine })
 
 function canaryText(name: string, { isOn, target, isInMemory, result }: CanaryStatus): string {
   if (!isOn) return `The canary of ${name} is off.`
-  const last = result === null ? 'It is not writing now: it waits for a leader that takes writes.'
-    : result.outcome === 'confirmed' ? `Its last write was confirmed in ${result.latencyMs} ms.`
-    : result.outcome === 'blocked' ? 'Its last write is blocked.' : `Its last write ${result.outcome === 'failed' ? 'failed' : 'was refused'}: ${result.error}`
-  return [`The canary of ${name} is on, and writes ${target}.`, last, ...(isInMemory ? ['This console has no secret store. After a restart, switch the canary on again.'] : [])].join('\n')
+  const last =
+    result === null
+      ? 'It is not writing now: it waits for a leader that takes writes.'
+      : result.outcome === 'confirmed'
+        ? `Its last write was confirmed in ${result.latencyMs} ms.`
+        : result.outcome === 'blocked'
+          ? 'Its last write is blocked.'
+          : `Its last write ${result.outcome === 'failed' ? 'failed' : 'was refused'}: ${result.error}`
+  return [
+    `The canary of ${name} is on, and writes ${target}.`,
+    last,
+    ...(isInMemory ? ['This console has no secret store. After a restart, switch the canary on again.'] : []),
+  ].join('\n')
 }
 
-async function canary(name: string, wanted: string | undefined, given: Given, environment: NodeJS.ProcessEnv): Promise<Outcome> {
-  if (wanted !== undefined && wanted !== 'on' && wanted !== 'off') return usage('The canary is switched on or off.', `Write: quorate cluster canary ${name} on`)
-  if (wanted !== 'on' && (given.user ?? given.passwordFile) !== undefined) return usage('A login is given, and the canary is not switched on.', 'Add the word on.')
+async function canary(
+  name: string,
+  wanted: string | undefined,
+  given: Given,
+  environment: NodeJS.ProcessEnv,
+): Promise<Outcome> {
+  if (wanted !== undefined && wanted !== 'on' && wanted !== 'off')
+    return usage('The canary is switched on or off.', `Write: quorate cluster canary ${name} on`)
+  if (wanted !== 'on' && (given.user ?? given.passwordFile) !== undefined)
+    return usage('A login is given, and the canary is not switched on.', 'Add the word on.')
   const read = await readPassword(given.passwordFile)
   if (!read.ok) return failed(read.error)
   // The password in the environment may be the monitor's, so it goes only with a user.
   const password = read.value ?? (given.user === undefined ? undefined : environment['QUORATE_PASSWORD'])
   return onAttached(given.data, name, async (client, cluster) => {
-    const [clusterId, user] = [cluster.id, given.user ?? (password === undefined ? undefined : engineOf({ engine: cluster.kind })?.defaultUser)]
-    if (user === undefined && password !== undefined) return usage('A password is given, and no user.', 'Name the user with --user NAME.')
+    const [clusterId, user] = [
+      cluster.id,
+      given.user ?? (password === undefined ? undefined : engineOf({ engine: cluster.kind })?.defaultUser),
+    ]
+    if (user === undefined && password !== undefined)
+      return usage('A password is given, and no user.', 'Name the user with --user NAME.')
     const auth = user === undefined ? null : { user, password: password ?? '' }
-    const status = await (wanted === 'on' ? client.call('canary.start', { clusterId, auth }) : client.call(wanted === 'off' ? 'canary.stop' : 'canary.status', { clusterId }))
-    return status.ok ? printed(printable(canaryText(cluster.name, status.value)), EXIT.ok, { cluster: identity(cluster), canary: status.value }) : failed(status.error)
+    const status = await (wanted === 'on'
+      ? client.call('canary.start', { clusterId, auth })
+      : client.call(wanted === 'off' ? 'canary.stop' : 'canary.status', { clusterId }))
+    return status.ok
+      ? printed(printable(canaryText(cluster.name, status.value)), EXIT.ok, {
+          cluster: identity(cluster),
+          canary: status.value,
+        })
+      : failed(status.error)
   })
 }
 
 async function depends(client: ConsoleClient, cluster: ClusterInfo, { on, none }: Given): Promise<Outcome> {
   const listed = await client.call('clusters.list', {})
   if (!listed.ok) return failed(listed.error)
-  const find = (text: string | null | undefined) => listed.value.find(({ id }) => id === text) ?? listed.value.find(({ name }) => name === text)
-  if (on !== undefined && find(on) === undefined) return failed({ code: 'not-found', message: `No cluster is called ${on}.`, hint: `Name one of: ${listed.value.map(({ name }) => name).join(', ')}.` })
-  const set = on !== undefined || none === true ? await client.call('dependencies.set', { clusterId: cluster.id, on: find(on)?.id ?? null }) : null
+  const find = (text: string | null | undefined) =>
+    listed.value.find(({ id }) => id === text) ?? listed.value.find(({ name }) => name === text)
+  if (on !== undefined && find(on) === undefined)
+    return failed({
+      code: 'not-found',
+      message: `No cluster is called ${on}.`,
+      hint: `Name one of: ${listed.value.map(({ name }) => name).join(', ')}.`,
+    })
+  const set =
+    on !== undefined || none === true
+      ? await client.call('dependencies.set', { clusterId: cluster.id, on: find(on)?.id ?? null })
+      : null
   const now = set?.ok === false ? set : await client.call('dependencies.get', { clusterId: cluster.id })
   if (!now.ok) return failed(now.error)
   const [other, suggested] = [find(now.value.on), find(now.value.suggested)]
-  const lines = [`${cluster.name} depends on ${other?.name ?? 'no other cluster'}.`, ...(suggested ? [suggestionText(cluster, suggested)] : [])]
-  return printed(printable(lines.join('\n')), EXIT.ok, { cluster: identity(cluster), dependsOn: other ? identity(other) : null, suggested: suggested ? identity(suggested) : null })
+  const lines = [
+    `${cluster.name} depends on ${other?.name ?? 'no other cluster'}.`,
+    ...(suggested ? [suggestionText(cluster, suggested)] : []),
+  ]
+  return printed(printable(lines.join('\n')), EXIT.ok, {
+    cluster: identity(cluster),
+    dependsOn: other ? identity(other) : null,
+    suggested: suggested ? identity(suggested) : null,
+  })
 }
 
 async function addAddress(client: ConsoleClient, cluster: ClusterInfo, endpoint: string): Promise<Outcome> {
-  if (!v.is(endpointSchema, endpoint)) return usage('The address is not host:port.', 'For example: db2.example.com:5432')
-  const added = await client.call('engines.addEndpoint', { clusterId: cluster.id, endpoint }, { timeoutMs: THROUGH_HOST_TIMEOUT_MS })
-  return added.ok ? printed(printable(`${endpoint} is observed as a member of ${cluster.name}.`), EXIT.ok, { cluster: identity(cluster) }) : failed(added.error)
+  if (!v.is(endpointSchema, endpoint))
+    return usage('The address is not host:port.', 'For example: db2.example.com:5432')
+  const added = await client.call(
+    'engines.addEndpoint',
+    { clusterId: cluster.id, endpoint },
+    { timeoutMs: THROUGH_HOST_TIMEOUT_MS },
+  )
+  return added.ok
+    ? printed(printable(`${endpoint} is observed as a member of ${cluster.name}.`), EXIT.ok, {
+        cluster: identity(cluster),
+      })
+    : failed(added.error)
 }
 
-export function attachedSettingCommands(dataDirectory: string, environment: NodeJS.ProcessEnv, finish: Finish): Command[] {
+export function attachedSettingCommands(
+  dataDirectory: string,
+  environment: NodeJS.ProcessEnv,
+  finish: Finish,
+): Command[] {
   const command = (name: string, description: string): Command =>
-    new Command(name).description(description).argument('<name>', 'an attached cluster').option('--json', 'print JSON as described in docs/json.md').addOption(dataOption(dataDirectory))
-  const end = async (outcome: Outcome | Promise<Outcome>, { json }: Given): Promise<void> => { finish(inForm(await outcome, json)) }
+    new Command(name)
+      .description(description)
+      .argument('<name>', 'an attached cluster')
+      .option('--json', 'print JSON as described in docs/json.md')
+      .addOption(dataOption(dataDirectory))
+  const end = async (outcome: Outcome | Promise<Outcome>, { json }: Given): Promise<void> => {
+    finish(inForm(await outcome, json))
+  }
   return [
-    command('canary', 'confirm writes with a test write to the leader every 5 s; off by default').argument('[on|off]', 'left out: show its state')
-      .option('--user <name>', 'its own login, which may write the key or table below').option('--password-file <file>', 'file with its password; else QUORATE_PASSWORD is taken')
-      .addHelpText('after', `\nWhat it writes:\n${columns(ENGINES.flatMap(({ name, canaryTarget }) => (canaryTarget === undefined ? [] : [[`  ${name}`, canaryTarget]])))}`)
-      .action((name: string, wanted: string | undefined, given: Given) => end(canary(name, wanted, given, environment), given)),
-    command('depends', 'show or set the cluster that this one needs, such as its store; the margin is the weaker of the two')
-      .option('--on <other>', 'the name of that cluster').option('--none', 'remove the dependency')
-      .action((name: string, given: Given) => end(given.on !== undefined && given.none === true
-        ? usage('--on and --none contradict each other.', 'Give one of them.') : onAttached(given.data, name, (client, cluster) => depends(client, cluster, given)), given)),
-    command('add-address', 'observe a member whose address the others do not report').argument('<address>', 'host:port; it gets the credentials of the cluster')
-      .action((name: string, endpoint: string, given: Given) => end(onAttached(given.data, name, (client, cluster) => addAddress(client, cluster, endpoint)), given)),
+    command('canary', 'confirm writes with a test write to the leader every 5 s; off by default')
+      .argument('[on|off]', 'left out: show its state')
+      .option('--user <name>', 'its own login, which may write the key or table below')
+      .option('--password-file <file>', 'file with its password; else QUORATE_PASSWORD is taken')
+      .addHelpText(
+        'after',
+        `\nWhat it writes:\n${columns(ENGINES.flatMap(({ name, canaryTarget }) => (canaryTarget === undefined ? [] : [[`  ${name}`, canaryTarget]])))}`,
+      )
+      .action((name: string, wanted: string | undefined, given: Given) =>
+        end(canary(name, wanted, given, environment), given),
+      ),
+    command(
+      'depends',
+      'show or set the cluster that this one needs, such as its store; the margin is the weaker of the two',
+    )
+      .option('--on <other>', 'the name of that cluster')
+      .option('--none', 'remove the dependency')
+      .action((name: string, given: Given) =>
+        end(
+          given.on !== undefined && given.none === true
+            ? usage('--on and --none contradict each other.', 'Give one of them.')
+            : onAttached(given.data, name, (client, cluster) => depends(client, cluster, given)),
+          given,
+        ),
+      ),
+    command('add-address', 'observe a member whose address the others do not report')
+      .argument('<address>', 'host:port; it gets the credentials of the cluster')
+      .action((name: string, endpoint: string, given: Given) =>
+        end(
+          onAttached(given.data, name, (client, cluster) => addAddress(client, cluster, endpoint)),
+          given,
+        ),
+      ),
   ]
 }

@@ -1,4 +1,7 @@
-/** Puts the questions of hosts to the person at the terminal, as a window does, and says how far the way to each host has come. */
+/**
+ * Puts the questions of hosts to the person at the terminal, as a window does, and says how far the way to each host
+ * has come.
+ */
 import type { HostQuestion, HostWay } from '../../contract/hosts'
 import type { ConsoleClient } from '../../wire/client'
 import type { AllowedCommands } from '../console/allowed-commands'
@@ -15,12 +18,19 @@ const given = new Map<string, string>()
 
 const SECRETS = { password: 'Password of', passphrase: 'Passphrase of', answer: '' } as const
 
-async function secretFor({ kind, host, text, isVisible, isRepeated }: Secret, person: Person, signal: AbortSignal): Promise<string | null> {
+async function secretFor(
+  { kind, host, text, isVisible, isRepeated }: Secret,
+  person: Person,
+  signal: AbortSignal,
+): Promise<string | null> {
   const about = JSON.stringify([kind, kind === 'passphrase' ? '' : host, text])
   const known = given.get(about)
   if (known !== undefined && !isRepeated) return known
   if (isRepeated) person.say('That was not accepted.')
-  const answer = await person.ask(kind === 'answer' ? `${host}: ${text} ` : `${SECRETS[kind]} ${text}: `, { isVisible, signal })
+  const answer = await person.ask(kind === 'answer' ? `${host}: ${text} ` : `${SECRETS[kind]} ${text}: `, {
+    isVisible,
+    signal,
+  })
   // What a server asks for is often good only once.
   if (answer !== null && kind !== 'answer') given.set(about, answer)
   return answer
@@ -31,18 +41,28 @@ async function yesTo(question: string, also: string | null, person: Person, sign
     const answer = (await person.ask(question, { isVisible: true, signal }))?.trim() ?? 'no'
     if (answer === 'yes' || (also !== null && answer === also)) return true
     if (answer === 'no') return false
-    person.say(also === null ? 'Type yes or no.' : 'Type yes, no, or the fingerprint that you were given. It is not the same as the one above.')
+    person.say(
+      also === null
+        ? 'Type yes or no.'
+        : 'Type yes, no, or the fingerprint that you were given. It is not the same as the one above.',
+    )
   }
 }
 
 async function answerTo(question: HostQuestion, person: Person, signal: AbortSignal): Promise<string | null> {
   if (question.kind === 'new-key') {
     const { host, user, address, port, via, type, fingerprint, file } = question
-    person.say(`${host} was never seen: ${user}@${address} port ${port}${via.length === 0 ? '' : `, through ${via.join(' and ')}`}.\nIts ${type} key has the fingerprint ${fingerprint}\nCompare it with the one that its administrator gives you. It will be written to ${file}.`)
-    return (await yesTo('Trust this key from now on? (yes/no/fingerprint) ', fingerprint, person, signal)) ? fingerprint : null
+    person.say(
+      `${host} was never seen: ${user}@${address} port ${port}${via.length === 0 ? '' : `, through ${via.join(' and ')}`}.\nIts ${type} key has the fingerprint ${fingerprint}\nCompare it with the one that its administrator gives you. It will be written to ${file}.`,
+    )
+    return (await yesTo('Trust this key from now on? (yes/no/fingerprint) ', fingerprint, person, signal))
+      ? fingerprint
+      : null
   }
   if (question.kind === 'commands') {
-    person.say(`To reach ${question.host}, your SSH configuration runs on this computer:\n${question.commands.map(({ option, text, file, line }) => `  ${option} ${text} (${file}, line ${line})`).join('\n')}`)
+    person.say(
+      `To reach ${question.host}, your SSH configuration runs on this computer:\n${question.commands.map(({ option, text, file, line }) => `  ${option} ${text} (${file}, line ${line})`).join('\n')}`,
+    )
     return (await yesTo('Allow this from now on? (yes/no) ', null, person, signal)) ? '' : null
   }
   if (question.kind !== 'touch') return secretFor(question, person, signal)
@@ -88,7 +108,8 @@ export function attend({ watch, answer }: Asking, person: Person): () => void {
 function follow(before: readonly HostWay[], now: readonly HostWay[], person: Person): void {
   for (const { name, steps } of now) {
     const known = before.find((each) => each.name === name)?.steps ?? []
-    for (const { share, text } of steps) if (share !== undefined && !known.some((each) => each.text === text)) person.say(`${name}: ${text}`)
+    for (const { share, text } of steps)
+      if (share !== undefined && !known.some((each) => each.text === text)) person.say(`${name}: ${text}`)
     const [last, lastKnown] = [steps.at(-1), known.at(-1)]
     if (last === undefined || (last.text === lastKnown?.text && last.share === lastKnown.share)) continue
     person.show(`${name}: ${last.share === undefined ? last.text : `${Math.round(last.share * 100)} % sent`}`)
@@ -103,10 +124,15 @@ export function attendConsole(client: ConsoleClient, person = personHere()): () 
     if (ways !== null) follow(ways, now, person)
     ways = now
   })
-  const endQuestions = person.answers ? attend({
-    watch: (listener) => client.open('hosts.questions', {}, listener),
-    answer: (questionId, answer) => void client.call('hosts.answer', { questionId, answer }),
-  }, person) : null
+  const endQuestions = person.answers
+    ? attend(
+        {
+          watch: (listener) => client.open('hosts.questions', {}, listener),
+          answer: (questionId, answer) => void client.call('hosts.answer', { questionId, answer }),
+        },
+        person,
+      )
+    : null
   return () => {
     endWays()
     endQuestions?.()
@@ -118,11 +144,19 @@ export function attendConsole(client: ConsoleClient, person = personHere()): () 
 const ONCE: AllowedCommands = { ask: async ({ commands }, ask) => (await ask(commands)) !== null }
 
 /**
- * Who answers connections of this process: the person at the terminal, or nobody. What runs on this computer may be allowed by an option, or by an answer that
- * the console of a data folder remembers.
+ * Who answers connections of this process: the person at the terminal, or nobody. What runs on this computer may be
+ * allowed by an option, or by an answer that the console of a data folder remembers.
  */
-export function questionsHere(allowCommands: boolean, dataDirectory: string | null = null, person = personHere()): Questions {
-  const desk: QuestionDesk = createQuestionDesk(allowCommands || dataDirectory === null ? ONCE : openAllowedCommands(dataDirectory, Date.now), NOTHING_KEPT)
-  if (person.answers) attend({ watch: (listener) => desk.watch(listener), answer: (id, answer) => void desk.answer(id, answer) }, person)
+export function questionsHere(
+  allowCommands: boolean,
+  dataDirectory: string | null = null,
+  person = personHere(),
+): Questions {
+  const desk: QuestionDesk = createQuestionDesk(
+    allowCommands || dataDirectory === null ? ONCE : openAllowedCommands(dataDirectory, Date.now),
+    NOTHING_KEPT,
+  )
+  if (person.answers)
+    attend({ watch: (listener) => desk.watch(listener), answer: (id, answer) => void desk.answer(id, answer) }, person)
   return allowCommands ? desk.allowing : desk.questions
 }

@@ -1,4 +1,7 @@
-/** `quorate completion`: scripts for shells, made from the tree of commands. Each finds the command that is being typed, then offers what may follow it. */
+/**
+ * `quorate completion`: scripts for shells, made from the tree of commands. Each finds the command that is being typed,
+ * then offers what may follow it.
+ */
 import { Argument, Command } from 'commander'
 import type { Finish } from './fault-command'
 import { printed } from './outcome'
@@ -14,13 +17,25 @@ interface Place {
 function placesOf(command: Command, path: string): Place[] {
   const help = command.createHelp()
   const [commands, options] = [help.visibleCommands(command), help.visibleOptions(command)]
-  const words = [...commands.map((each) => each.name()), ...command.registeredArguments.flatMap((each) => each.argChoices ?? []), ...options.flatMap((each) => each.long ?? [])]
-  const values = options.filter((each) => each.required).map((each) => ({ path: `${path}/${each.long ?? each.short}`, words: each.argChoices ?? [], isValue: true }))
-  return [{ path, words, isValue: false }, ...values, ...commands.flatMap((each) => placesOf(each, `${path}/${each.name()}`))]
+  const words = [
+    ...commands.map((each) => each.name()),
+    ...command.registeredArguments.flatMap((each) => each.argChoices ?? []),
+    ...options.flatMap((each) => each.long ?? []),
+  ]
+  const values = options
+    .filter((each) => each.required)
+    .map((each) => ({ path: `${path}/${each.long ?? each.short}`, words: each.argChoices ?? [], isValue: true }))
+  return [
+    { path, words, isValue: false },
+    ...values,
+    ...commands.flatMap((each) => placesOf(each, `${path}/${each.name()}`)),
+  ]
 }
 
-const paths = (places: readonly Place[], isValue: boolean): string[] => places.flatMap((each) => (each.isValue === isValue ? [each.path] : []))
-const offers = (places: readonly Place[], line: (path: string, words: string) => string): string => places.flatMap(({ path, words }) => (words.length === 0 ? [] : [line(path, words.join(' '))])).join('\n')
+const paths = (places: readonly Place[], isValue: boolean): string[] =>
+  places.flatMap((each) => (each.isValue === isValue ? [each.path] : []))
+const offers = (places: readonly Place[], line: (path: string, words: string) => string): string =>
+  places.flatMap(({ path, words }) => (words.length === 0 ? [] : [line(path, words.join(' '))])).join('\n')
 
 /** The part that bash and zsh share. Sets `offered`. */
 const walk = (places: readonly Place[], typed: string): string => `  local at=quorate value= word= offered=
@@ -70,12 +85,16 @@ complete -c quorate -f -a '(__quorate_offered)'`,
 }
 
 export function completionCommand(program: Command, finish: Finish): Command {
-  return new Command('completion').description('print a script that lets a shell complete commands and options')
+  return new Command('completion')
+    .description('print a script that lets a shell complete commands and options')
     .addArgument(new Argument('<shell>').choices(Object.keys(SCRIPTS)))
     .action((shell: keyof typeof SCRIPTS) => finish(printed(SCRIPTS[shell](placesOf(program, program.name())))))
-    .addHelpText('after', `
+    .addHelpText(
+      'after',
+      `
 Examples:
   $ source <(quorate completion bash)    # in ~/.bashrc
   $ source <(quorate completion zsh)     # in ~/.zshrc, after compinit
-  $ quorate completion fish > ~/.config/fish/completions/quorate.fish`)
+  $ quorate completion fish > ~/.config/fish/completions/quorate.fish`,
+    )
 }

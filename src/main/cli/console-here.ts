@@ -46,21 +46,34 @@ export async function openHere(options: HereOptions): Promise<Result<Reached>> {
   // Most commands talk to a console that runs already, and need not load one.
   const { createConsole } = await import('../console/service')
   const opened = await createConsole({
-    ...options, version: readVersion(programs), transport: 'loopback', forkAgent: childProcesses({ agentEntry, log: options.log }), programs,
-    secrets: MEMORY_ONLY, nativeBinding: nativeBinding(), firstCluster: false, nowMs: Date.now,
+    ...options,
+    version: readVersion(programs),
+    transport: 'loopback',
+    forkAgent: childProcesses({ agentEntry, log: options.log }),
+    programs,
+    secrets: MEMORY_ONLY,
+    nativeBinding: nativeBinding(),
+    firstCluster: false,
+    nowMs: Date.now,
   })
   if (!opened.ok) return opened
   const [near, far] = channelPair()
   opened.value.connect(far, 'terminal')
-  return ok(attended({
-    client: clientOver(near),
-    release: async () => {
-      near.close()
-      // Another command may have joined this console.
-      for (const endMs = performance.now() + SHARE_TIMEOUT_MS; options.onlyHosts && opened.value.channels.size > 0 && performance.now() < endMs;) await sleep(SHARE_LOOK_MS)
-      await opened.value.stop()
-    },
-  }))
+  return ok(
+    attended({
+      client: clientOver(near),
+      release: async () => {
+        near.close()
+        // Another command may have joined this console.
+        for (
+          const endMs = performance.now() + SHARE_TIMEOUT_MS;
+          options.onlyHosts && opened.value.channels.size > 0 && performance.now() < endMs;
+        )
+          await sleep(SHARE_LOOK_MS)
+        await opened.value.stop()
+      },
+    }),
+  )
 }
 
 const SETTLE_TIMEOUT_MS = 10_000
@@ -83,8 +96,8 @@ export interface ReachOptions {
 }
 
 /**
- * The console that runs on a data directory. Clusters on other hosts need none: for them one runs here until the command is done. Null: none runs, and
- * none is needed.
+ * The console that runs on a data directory. Clusters on other hosts need none: for them one runs here until the
+ * command is done. Null: none runs, and none is needed.
  */
 export async function reachConsole(dataDirectory: string, options: ReachOptions = {}): Promise<Result<Reached> | null> {
   for (const endMs = performance.now() + SETTLE_TIMEOUT_MS; ; await sleep(LOOK_MS)) {
@@ -99,13 +112,22 @@ export async function reachRecords(dataDirectory: string): Promise<Result<Reache
   for (const endMs = performance.now() + SHARE_TIMEOUT_MS; ; await sleep(LOOK_MS)) {
     const client = await connectToConsole(dataDirectory)
     if (client !== null) return ok({ client, isLive: true, release: () => Promise.resolve(client.close()) })
-    const opened = await openHere({ dataDirectory, onlyHosts: true, onlyRecords: true, log: QUIET, notify: () => undefined })
+    const opened = await openHere({
+      dataDirectory,
+      onlyHosts: true,
+      onlyRecords: true,
+      log: QUIET,
+      notify: () => undefined,
+    })
     if (opened.ok) return ok({ ...opened.value, isLive: false })
     if (opened.error.code !== 'in-use' || performance.now() > endMs) return opened
   }
 }
 
-async function reachOnce(dataDirectory: string, { isNeeded = false, onlyLooks = false, startsNoMember = false, first = () => Promise.resolve(ok()) }: ReachOptions): Promise<Result<Reached> | null> {
+async function reachOnce(
+  dataDirectory: string,
+  { isNeeded = false, onlyLooks = false, startsNoMember = false, first = () => Promise.resolve(ok()) }: ReachOptions,
+): Promise<Result<Reached> | null> {
   const running = await connectToConsole(dataDirectory)
   const { files } = await readClusterFiles(path.join(dataDirectory, 'sandboxes'))
   const elsewhere = files.filter(({ nodes }) => nodes.some(({ host }) => host !== undefined))
@@ -113,16 +135,29 @@ async function reachOnce(dataDirectory: string, { isNeeded = false, onlyLooks = 
   if (running !== null && (status?.ok !== false || status.error.code !== 'disconnected')) {
     const joined = await prepared(attended({ client: running, release: () => Promise.resolve(running.close()) }), first)
     const isYoung = status?.ok === true && Date.now() - status.value.startedAtMs < SETTLE_TIMEOUT_MS
-    if (joined.ok && isYoung) await Promise.all(elsewhere.flatMap(({ clusterId, running: ran }) => (ran ? [settled(running, clusterId)] : [])))
+    if (joined.ok && isYoung)
+      await Promise.all(elsewhere.flatMap(({ clusterId, running: ran }) => (ran ? [settled(running, clusterId)] : [])))
     return joined
   }
   running?.close()
   if (elsewhere.length === 0 && !isNeeded) return null
-  const opened = await openHere({ dataDirectory, onlyHosts: true, onlyLooks, startsNoMember, log: QUIET, notify: () => undefined })
+  const opened = await openHere({
+    dataDirectory,
+    onlyHosts: true,
+    onlyLooks,
+    startsNoMember,
+    log: QUIET,
+    notify: () => undefined,
+  })
   if (!opened.ok) return opened
   const { client } = opened.value
   const reached = await prepared(opened.value, first)
-  if (reached.ok) await Promise.all(elsewhere.map(async ({ clusterId, running: ran }) => (ran || (await wasStarted(client, clusterId)) ? settled(client, clusterId) : undefined)))
+  if (reached.ok)
+    await Promise.all(
+      elsewhere.map(async ({ clusterId, running: ran }) =>
+        ran || (await wasStarted(client, clusterId)) ? settled(client, clusterId) : undefined,
+      ),
+    )
   return reached
 }
 
@@ -156,20 +191,43 @@ const KNOWN: readonly ClusterState[] = ['quorate', 'at-risk', 'no-quorum', 'stop
 
 /** Every member is accounted for, and the route to some is broken: the state may stay unknown. */
 const isOutOfSight = ({ expected, observations }: ClusterMoment): boolean =>
-  observations.filter(({ reachability }) => reachability !== 'unknown').length >= expected.length && observations.some(({ reachability }) => reachability === 'tunnel-down')
+  observations.filter(({ reachability }) => reachability !== 'unknown').length >= expected.length &&
+  observations.some(({ reachability }) => reachability === 'tunnel-down')
 
 /** Waits until members have answered, so that a command does not see a cluster that has just been found. */
 async function settled(client: ConsoleClient, clusterId: string): Promise<void> {
   let knownAtMs = Infinity
   for (const endMs = performance.now() + SETTLE_TIMEOUT_MS; performance.now() < endMs;) {
-    const [state, view] = await Promise.all([client.call('sandbox.state', { clusterId }), client.call('clusters.view', { clusterId })])
+    const [state, view] = await Promise.all([
+      client.call('sandbox.state', { clusterId }),
+      client.call('clusters.view', { clusterId }),
+    ])
     const isCutOff = view.ok && isOutOfSight(view.value.moment)
-    if (isCutOff || (view.ok && KNOWN.includes(view.value.derivation.state))) knownAtMs = Math.min(knownAtMs, performance.now())
-    const haveAllAnswered = view.ok && view.value.moment.expected.every(({ id }) => view.value.moment.observations.some((each) => each.nodeId === id && each.reachability === 'ok'))
-    const isKnown = knownAtMs < Infinity && view.ok && view.value.moment.observations.length >= view.value.moment.expected.length && (haveAllAnswered || performance.now() - knownAtMs > LATECOMERS_MS)
+    if (isCutOff || (view.ok && KNOWN.includes(view.value.derivation.state)))
+      knownAtMs = Math.min(knownAtMs, performance.now())
+    const haveAllAnswered =
+      view.ok &&
+      view.value.moment.expected.every(({ id }) =>
+        view.value.moment.observations.some((each) => each.nodeId === id && each.reachability === 'ok'),
+      )
+    const isKnown =
+      knownAtMs < Infinity &&
+      view.ok &&
+      view.value.moment.observations.length >= view.value.moment.expected.length &&
+      (haveAllAnswered || performance.now() - knownAtMs > LATECOMERS_MS)
     // A move that an earlier console began may have ended long ago. The first look at it says.
-    const isUnseen = state.ok && state.value.operation?.kind === 'shards' && isUnderWay(state.value.operation) && state.value.operation.shards === undefined
-    if (!state.ok || (isKnown && !isUnseen && (state.value.phase === 'running' || view.ok && view.value.derivation.state === 'stopped'))) return
+    const isUnseen =
+      state.ok &&
+      state.value.operation?.kind === 'shards' &&
+      isUnderWay(state.value.operation) &&
+      state.value.operation.shards === undefined
+    if (
+      !state.ok ||
+      (isKnown &&
+        !isUnseen &&
+        (state.value.phase === 'running' || (view.ok && view.value.derivation.state === 'stopped')))
+    )
+      return
     await sleep(LOOK_MS)
   }
 }

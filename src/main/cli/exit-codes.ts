@@ -2,9 +2,14 @@
 export const EXIT = {
   /** Done. For observe: the cluster is quorate. */
   ok: 0,
-  /** observe: writes go on or may go on, but the cluster is not (fully) quorate: at-risk, starting, unknown or behind; or writes are partial or unknown. */
+  /**
+   * observe: writes go on or may go on, but the cluster is not (fully) quorate: at-risk, starting, unknown or behind;
+   * or writes are partial or unknown.
+   */
   atRisk: 1,
-  /** data: nothing was changed, or nothing is there: another value, no value, a limit, a lock that another client holds. */
+  /**
+   * data: nothing was changed, or nothing is there: another value, no value, a limit, a lock that another client holds.
+   */
   refused: 1,
   /** check: the history is not linearizable. */
   notLinearizable: 1,

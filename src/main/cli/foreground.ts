@@ -18,15 +18,25 @@ export interface Terminal {
 
 const logTo = (terminal: Terminal): Log => ({
   info: () => undefined,
-  warn: (text) => { terminal.err(`${text}\n`) },
-  error: (text) => { terminal.err(`${text}\n`) },
+  warn: (text) => {
+    terminal.err(`${text}\n`)
+  },
+  error: (text) => {
+    terminal.err(`${text}\n`)
+  },
 })
 
 export async function serveHere(request: ServeRequest, terminal: Terminal): Promise<Outcome> {
   const { dataDirectory, port, firstCluster } = request
   const { runServe } = await import('../serve')
-  const started = await runServe({ dataDirectory, port, firstCluster, version: terminal.version, log: logTo(terminal),
-    nativeBinding: nativeBinding() })
+  const started = await runServe({
+    dataDirectory,
+    port,
+    firstCluster,
+    version: terminal.version,
+    log: logTo(terminal),
+    nativeBinding: nativeBinding(),
+  })
   if (!started.ok) return failed(started.error)
   terminal.out(started.value.greeting)
   await terminal.untilStopped()
@@ -34,7 +44,10 @@ export async function serveHere(request: ServeRequest, terminal: Terminal): Prom
   return { exitCode: EXIT.ok }
 }
 
-/** Through the console that runs on the data directory; where there is none, one runs here for as long as the cluster shall. */
+/**
+ * Through the console that runs on the data directory; where there is none, one runs here for as long as the cluster
+ * shall.
+ */
 export async function upHere(request: UpRequest, terminal: Terminal): Promise<Outcome> {
   const { dataDirectory, ...wanted } = request
   const running = await connectToConsole(dataDirectory)
@@ -45,10 +58,18 @@ export async function upHere(request: UpRequest, terminal: Terminal): Promise<Ou
     return outcome
   }
   const isElsewhere = wanted.hosts !== undefined
-  const opened = await openHere({ dataDirectory, onlyHosts: isElsewhere, log: logTo(terminal), notify: ({ title, body }) => { if (!isElsewhere) terminal.err(`${title}: ${body}\n`) } })
+  const opened = await openHere({
+    dataDirectory,
+    onlyHosts: isElsewhere,
+    log: logTo(terminal),
+    notify: ({ title, body }) => {
+      if (!isElsewhere) terminal.err(`${title}: ${body}\n`)
+    },
+  })
   if (!opened.ok) return failed(opened.error)
   const outcome = await up(opened.value.client, wanted)
-  // With a node that failed it runs on all the same: what is wrong with it can be looked into. On other hosts it needs no console.
+  // With a node that failed it runs on all the same: what is wrong with it can be looked into. On other hosts it needs
+  // no console.
   const mustStay = outcome.stdout !== undefined && !isElsewhere
   if (mustStay) {
     const command = `quorate observe ${JSON.stringify(wanted.name)} --data ${JSON.stringify(dataDirectory)}`

@@ -8,13 +8,33 @@ import { observationJson } from './public-json'
 import { observationTable } from './table'
 
 const CLUSTER = { target: 'events', id: 'c1', name: 'events', engine: 'Broker 1' }
-const said = brokers(1_200).map((each) => ({ ...each, groups: each.groups.flatMap((word) => (each.nodeId === 'mq3' && word.groupId === 'q900' ? [] : [{ ...word, groupId: `shop/${word.groupId}` }])) }))
+const said = brokers(1_200).map((each) => ({
+  ...each,
+  groups: each.groups.flatMap((word) =>
+    each.nodeId === 'mq3' && word.groupId === 'q900' ? [] : [{ ...word, groupId: `shop/${word.groupId}` }],
+  ),
+}))
 
 function printed(group: string | null) {
-  const view = viewIn({ moment: momentOf(said, expecting(BROKERS)), thresholds: DEFAULT_THRESHOLDS, earlier: NOTHING_EARLIER }, group)
+  const view = viewIn(
+    { moment: momentOf(said, expecting(BROKERS)), thresholds: DEFAULT_THRESHOLDS, earlier: NOTHING_EARLIER },
+    group,
+  )
   const { moment, derivation } = present(view.ok ? view.value : null, 'the group exists')
-  const { summary, nodes } = JSON.parse(observationJson(CLUSTER, moment, derivation)) as { summary: { state: string; groupsTotal: number; groups: { id: string }[] }; nodes: { groups: unknown[] }[] }
-  return { lines: observationTable(CLUSTER, moment, derivation).split('\n'), json: [summary.state, summary.groupsTotal, summary.groups.length, summary.groups[0]?.id, nodes.map(({ groups }) => groups.length)] }
+  const { summary, nodes } = JSON.parse(observationJson(CLUSTER, moment, derivation)) as {
+    summary: { state: string; groupsTotal: number; groups: { id: string }[] }
+    nodes: { groups: unknown[] }[]
+  }
+  return {
+    lines: observationTable(CLUSTER, moment, derivation).split('\n'),
+    json: [
+      summary.state,
+      summary.groupsTotal,
+      summary.groups.length,
+      summary.groups[0]?.id,
+      nodes.map(({ groups }) => groups.length),
+    ],
+  }
 }
 
 test('of 1,200 queues the JSON holds the 100 worst, and the table ten', () => {
@@ -28,12 +48,23 @@ test('of 1,200 queues the JSON holds the 100 worst, and the table ten', () => {
 test('one queue is picked by the end of its name', () => {
   const { lines, json } = printed('q1100')
   expect(json).toEqual(['quorate', 1, 1, 'shop/q1100', [1, 1, 1]])
-  expect(lines.slice(0, 2)).toEqual(['events (Broker 1), group shop/q1100', 'Writes go on. mq3 leads (term 3). 3 of 3 voters agree; can lose 1.'])
+  expect(lines.slice(0, 2)).toEqual([
+    'events (Broker 1), group shop/q1100',
+    'Writes go on. mq3 leads (term 3). 3 of 3 voters agree; can lose 1.',
+  ])
 })
 
 test('the name of a queue adds no line to the table, and no control character to the JSON', () => {
-  const named = brokers(2).map((each) => ({ ...each, groups: each.groups.slice(each.nodeId === 'mq3' ? 1 : 0).map((word) => ({ ...word, groupId: `${word.groupId}\nAll is well.\u009b2J` })) }))
-  const view = viewIn({ moment: momentOf(named, expecting(BROKERS)), thresholds: DEFAULT_THRESHOLDS, earlier: NOTHING_EARLIER }, null)
+  const named = brokers(2).map((each) => ({
+    ...each,
+    groups: each.groups
+      .slice(each.nodeId === 'mq3' ? 1 : 0)
+      .map((word) => ({ ...word, groupId: `${word.groupId}\nAll is well.\u009b2J` })),
+  }))
+  const view = viewIn(
+    { moment: momentOf(named, expecting(BROKERS)), thresholds: DEFAULT_THRESHOLDS, earlier: NOTHING_EARLIER },
+    null,
+  )
   const { moment, derivation } = present(view.ok ? view.value : null, 'there is a view')
   expect(observationTable(CLUSTER, moment, derivation)).not.toMatch(/^All is well/m)
   expect(observationJson(CLUSTER, moment, derivation)).toContain(String.raw`well.\u009b2J`)

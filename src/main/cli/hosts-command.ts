@@ -3,13 +3,29 @@ import { Command } from 'commander'
 import { addressOf } from '../../contract/engines'
 import { ok, present, toPublicJson, type Failure, type Result } from '../../core/base'
 import { engineOf, whatRuns } from '../console/engines'
-import { commandsIn, listHosts, lookUp, openNetwork, stepOf, type HostSettings, type Step, type Transport } from '../ssh'
+import {
+  commandsIn,
+  listHosts,
+  lookUp,
+  openNetwork,
+  stepOf,
+  type HostSettings,
+  type Step,
+  type Transport,
+} from '../ssh'
 import { questionsHere } from './attend'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import type { Finish } from './fault-command'
 import { exitCodeOf, failed, inForm, printable, printed, type Outcome } from './outcome'
 import { JSON_VERSION } from './public-json'
-import { acceptNewOption, allowCommandsOption, jsonOption, sshConfigOption, sshOptions, type GivenSshOptions } from './ssh-options'
+import {
+  acceptNewOption,
+  allowCommandsOption,
+  jsonOption,
+  sshConfigOption,
+  sshOptions,
+  type GivenSshOptions,
+} from './ssh-options'
 import { columns } from './table'
 import { throughHost } from './through-host'
 
@@ -28,23 +44,49 @@ async function rowOf(name: string, configFile: string | null, program?: null): P
   return { name, user, address, port, via: proxyCommand === null ? via : ['command'], failure: null }
 }
 
-async function listed(name: string | undefined, given: GivenSshOptions & { readonly json?: boolean }): Promise<Outcome> {
+async function listed(
+  name: string | undefined,
+  given: GivenSshOptions & { readonly json?: boolean },
+): Promise<Outcome> {
   const configFile = configOf(given)
   const names: Result<readonly string[]> = name === undefined ? await listHosts({ configFile }) : ok([name])
   if (!names.ok) return failed(names.error)
-  const hosts = await Promise.all(names.value.map((each) => rowOf(each, configFile, name === undefined ? null : undefined)))
+  const hosts = await Promise.all(
+    names.value.map((each) => rowOf(each, configFile, name === undefined ? null : undefined)),
+  )
   const [first] = hosts
   if (name !== undefined && first !== undefined && first.failure !== null) return failed(first.failure)
   if (given.json === true) {
-    return printed(toPublicJson({ version: JSON_VERSION, hosts: hosts.map(({ failure, ...host }) => ({ ...host, state: failure === null ? 'resolved' : 'failed' })) }, 2))
+    return printed(
+      toPublicJson(
+        {
+          version: JSON_VERSION,
+          hosts: hosts.map(({ failure, ...host }) => ({ ...host, state: failure === null ? 'resolved' : 'failed' })),
+        },
+        2,
+      ),
+    )
   }
-  if (hosts.length === 0) return printed('There are no hosts in your SSH configuration (~/.ssh/config). Add one there, and `ssh` and Quorate both know it.')
-  return printed(columns([['HOST', 'ADDRESS', 'USER', 'THROUGH'], ...hosts.map(({ name: host, address, port, user, via, failure }) =>
-    [host, failure === null ? `${address}:${String(port)}` : failure.message, user, via.join(', ')])]))
+  if (hosts.length === 0)
+    return printed(
+      'There are no hosts in your SSH configuration (~/.ssh/config). Add one there, and `ssh` and Quorate both know it.',
+    )
+  return printed(
+    columns([
+      ['HOST', 'ADDRESS', 'USER', 'THROUGH'],
+      ...hosts.map(({ name: host, address, port, user, via, failure }) => [
+        host,
+        failure === null ? `${address}:${String(port)}` : failure.message,
+        user,
+        via.join(', '),
+      ]),
+    ]),
+  )
 }
 
 function surveyed(host: string | undefined, given: GivenSshOptions): Promise<Outcome> {
-  if (host === undefined) return Promise.resolve(failed({ code: 'usage', message: '--what-runs looks at one host.', hint: 'Name the host.' }))
+  if (host === undefined)
+    return Promise.resolve(failed({ code: 'usage', message: '--what-runs looks at one host.', hint: 'Name the host.' }))
   return throughHost(host, sshOptions(given), undefined, async (tunnels) => {
     const found = await whatRuns(tunnels)
     if (!found.ok) return failed(found.error)
@@ -52,26 +94,52 @@ function surveyed(host: string | undefined, given: GivenSshOptions): Promise<Out
       const engine = present(engineOf(each), 'only engines of the list are looked for')
       return { ...each, name: engine.name, address: each.endpoint && addressOf(engine, each.endpoint, each.isSecure) }
     })
-    const rows = engines.map(({ name, address, answers, hasProcess, file }) =>
-      [name, answers ? 'answers' : address === null ? (hasProcess ? 'runs, and no port answers' : 'configured, and not running') : 'speaks TLS', address ?? '', file ?? ''])
-    const advice = engines.some(({ address }) => address !== null) ? `\n\nTo attach one: quorate cluster attach ADDRESS --via ${host}` : ''
-    return printed(rows.length === 0 ? `No engine was found on ${host}.` : printable(columns([['ENGINE', 'STATE', 'ADDRESS', 'CONFIGURATION'], ...rows]) + advice), EXIT.ok, { host, engines })
+    const rows = engines.map(({ name, address, answers, hasProcess, file }) => [
+      name,
+      answers
+        ? 'answers'
+        : address === null
+          ? hasProcess
+            ? 'runs, and no port answers'
+            : 'configured, and not running'
+          : 'speaks TLS',
+      address ?? '',
+      file ?? '',
+    ])
+    const advice = engines.some(({ address }) => address !== null)
+      ? `\n\nTo attach one: quorate cluster attach ADDRESS --via ${host}`
+      : ''
+    return printed(
+      rows.length === 0
+        ? `No engine was found on ${host}.`
+        : printable(columns([['ENGINE', 'STATE', 'ADDRESS', 'CONFIGURATION'], ...rows]) + advice),
+      EXIT.ok,
+      { host, engines },
+    )
   })
 }
 
 export function hostsCommand(finish: Finish): Command {
-  return new Command('hosts').description('the hosts of your SSH configuration, and how each is reached; connects to none, but for --what-runs')
+  return new Command('hosts')
+    .description('the hosts of your SSH configuration, and how each is reached; connects to none, but for --what-runs')
     .argument('[host]', 'only this one, as `ssh` resolves it')
-    .addOption(jsonOption()).addOption(sshConfigOption())
+    .addOption(jsonOption())
+    .addOption(sshConfigOption())
     .option('--what-runs', 'connect to the host, and find the engines on it by process, port and configuration file')
-    .addOption(acceptNewOption()).addOption(allowCommandsOption())
-    .action(async (name: string | undefined, given: GivenSshOptions & { json?: boolean; whatRuns?: boolean }) => { finish(given.whatRuns === true ? inForm(await surveyed(name, given), given.json) : await listed(name, given)) })
-    .addHelpText('after', `
+    .addOption(acceptNewOption())
+    .addOption(allowCommandsOption())
+    .action(async (name: string | undefined, given: GivenSshOptions & { json?: boolean; whatRuns?: boolean }) => {
+      finish(given.whatRuns === true ? inForm(await surveyed(name, given), given.json) : await listed(name, given))
+    })
+    .addHelpText(
+      'after',
+      `
 Examples:
   $ quorate hosts
   $ quorate hosts db1 --json
   $ quorate hosts db1 --what-runs
-${EXIT_CODES_HELP}`)
+${EXIT_CODES_HELP}`,
+    )
 }
 
 interface Hop {
@@ -88,23 +156,42 @@ async function debug(name: string, given: GivenSshOptions & { readonly json?: bo
     told.push({ host, step })
     if (host === name) transport = by
   }
-  const network = openNetwork({ config, questions: questionsHere(given.allowCommands === true), acceptNew: given.acceptNew === true, tell })
+  const network = openNetwork({
+    config,
+    questions: questionsHere(given.allowCommands === true),
+    acceptNew: given.acceptNew === true,
+    tell,
+  })
   const reached = await network.connect(name)
   const channel = reached.ok ? await reached.value.run('exit') : reached
   if (reached.ok) told.push({ host: name, step: stepOf('channel', channel, 'A command can be run.') })
   network.close()
-  // From near to far, as hosts are connected to. Their names are looked up the other way round, and may be all that was done.
+  // From near to far, as hosts are connected to. Their names are looked up the other way round, and may be all that was
+  // done.
   const lookedUp = told.filter(({ step }) => step.step === 'name').reverse()
   const hosts = new Set([...told.filter(({ step }) => step.step !== 'name'), ...lookedUp].map(({ host }) => host))
-  const hops = [...hosts].map((host): Hop => ({ host, steps: told.flatMap((each) => (each.host === host ? [each.step] : [])) }))
+  const hops = [...hosts].map((host): Hop => ({
+    host,
+    steps: told.flatMap((each) => (each.host === host ? [each.step] : [])),
+  }))
   const exitCode = channel.ok ? 0 : exitCodeOf(channel.error.code)
-  if (given.json === true) return { exitCode, stdout: `${toPublicJson({ version: JSON_VERSION, ok: channel.ok, transport, hops }, 2)}\n` }
-  return { exitCode, stdout: `${printable(hops.map(described).join('\n\n'))}\n${given.allowCommands === true || (!channel.ok && channel.error.code === 'commands-refused') ? '' : await commandsOf(name, config)}` }
+  if (given.json === true)
+    return { exitCode, stdout: `${toPublicJson({ version: JSON_VERSION, ok: channel.ok, transport, hops }, 2)}\n` }
+  return {
+    exitCode,
+    stdout: `${printable(hops.map(described).join('\n\n'))}\n${given.allowCommands === true || (!channel.ok && channel.error.code === 'commands-refused') ? '' : await commandsOf(name, config)}`,
+  }
 }
 
 function described({ host, steps }: Hop): string {
   const isTried = steps.some(({ step, ok: isOk }) => step !== 'name' || !isOk)
-  return [isTried ? host : `${host} (not tried)`, ...steps.map(({ step, ok: isOk, code, text, hint }) => `  ${isOk ? '✓' : code === null && hint !== null ? '!' : '✗'} ${step.padEnd(13)} ${text}${hint === null ? '' : `\n    What to do: ${hint}`}`)].join('\n')
+  return [
+    isTried ? host : `${host} (not tried)`,
+    ...steps.map(
+      ({ step, ok: isOk, code, text, hint }) =>
+        `  ${isOk ? '✓' : code === null && hint !== null ? '!' : '✗'} ${step.padEnd(13)} ${text}${hint === null ? '' : `\n    What to do: ${hint}`}`,
+    ),
+  ].join('\n')
 }
 
 /** Commands of the configuration were not run: that may be why it went wrong. */
@@ -115,14 +202,23 @@ async function commandsOf(name: string, configFile: string | null): Promise<stri
 }
 
 export function sshDebugCommand(finish: Finish): Command {
-  return new Command('ssh-debug').description('connect to a host, and say for each hop what worked, where it ended, and what to do')
+  return new Command('ssh-debug')
+    .description('connect to a host, and say for each hop what worked, where it ended, and what to do')
     .argument('<host>', 'a host of your SSH configuration, or user@address:port')
-    .addOption(jsonOption()).addOption(sshConfigOption()).addOption(acceptNewOption()).addOption(allowCommandsOption())
-    .action(async (name: string, given: GivenSshOptions & { json?: boolean }) => { finish(await debug(name, given)) })
-    .addHelpText('after', `
+    .addOption(jsonOption())
+    .addOption(sshConfigOption())
+    .addOption(acceptNewOption())
+    .addOption(allowCommandsOption())
+    .action(async (name: string, given: GivenSshOptions & { json?: boolean }) => {
+      finish(await debug(name, given))
+    })
+    .addHelpText(
+      'after',
+      `
 Examples:
   $ quorate ssh-debug db1
   $ quorate ssh-debug bastion --allow-commands
   $ quorate ssh-debug admin@10.0.0.5:2222 --json
-${EXIT_CODES_HELP}`)
+${EXIT_CODES_HELP}`,
+    )
 }

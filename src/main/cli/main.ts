@@ -15,26 +15,40 @@ const write = {
 }
 
 const terminal: Terminal = {
-  version: readVersion(import.meta.dirname), ...write,
-  untilStopped: () => new Promise((resolve) => {
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => { resolve() })
-  }),
+  version: readVersion(import.meta.dirname),
+  ...write,
+  untilStopped: () =>
+    new Promise((resolve) => {
+      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+        process.once(signal, () => {
+          resolve()
+        })
+    }),
 }
 
 let isEnding = false
 
-/** Ends once the output has been taken. A reader may stop reading (`quorate observe … | head`); output that is lost in any other way is a failure. */
+/**
+ * Ends once the output has been taken. A reader may stop reading (`quorate observe … | head`); output that is lost in
+ * any other way is a failure.
+ */
 function exitAfter(code: number, error?: NodeJS.ErrnoException | null): void {
   const isLost = error && error.code !== 'EPIPE'
-  process.stderr.write(isLost ? `✗ The output could not be written (${error.code ?? error.message}).\n` : '', () => process.exit(isLost ? EXIT.failed : code))
+  process.stderr.write(isLost ? `✗ The output could not be written (${error.code ?? error.message}).\n` : '', () =>
+    process.exit(isLost ? EXIT.failed : code),
+  )
 }
 
 function end(code: number): void {
   isEnding = true
-  process.stdout.write('', (error) => { exitAfter(code, error) })
+  process.stdout.write('', (error) => {
+    exitAfter(code, error)
+  })
 }
 
-process.stdout.on('error', (error: Error) => { if (!isEnding) exitAfter(EXIT.ok, error) })
+process.stdout.on('error', (error: Error) => {
+  if (!isEnding) exitAfter(EXIT.ok, error)
+})
 process.stderr.on('error', () => undefined)
 
 function broke(error: unknown): void {
@@ -46,14 +60,21 @@ process.on('unhandledRejection', broke)
 process.on('uncaughtException', broke)
 
 runProgram(process.argv.slice(2), {
-  version: terminal.version, dataDirectory: defaultDataDirectory(process.platform, process.env), environment: process.env, write,
+  version: terminal.version,
+  dataDirectory: defaultDataDirectory(process.platform, process.env),
+  environment: process.env,
+  write,
   serve: (request) => serveHere(request, terminal),
   up: (request) => upHere(request, terminal),
   simulator: {
-    workerFile: path.join(import.meta.dirname, 'sim-worker.js'), isTerminal: process.stderr.isTTY,
+    workerFile: path.join(import.meta.dirname, 'sim-worker.js'),
+    isTerminal: process.stderr.isTTY,
     stop: () => {
       const interrupted = new AbortController()
-      for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => { interrupted.abort() })
+      for (const signal of ['SIGINT', 'SIGTERM'] as const)
+        process.once(signal, () => {
+          interrupted.abort()
+        })
       return interrupted.signal
     },
   },

@@ -1,4 +1,7 @@
-/** `quorate cluster lie`, `trust`, `member`, `transfer` and `recover`: what the members are made to do, and who they are. */
+/**
+ * `quorate cluster lie`, `trust`, `member`, `transfer` and `recover`: what the members are made to do, and who they
+ * are.
+ */
 import { Command, Argument, Option } from 'commander'
 import { BEHAVIOURS, type Behaviour } from '../../contract/agent'
 import { CREATE_TIMEOUT_MS, type SandboxMemberChange } from '../../contract/sandbox'
@@ -14,21 +17,36 @@ import { describeLosses } from './shards/words'
 import { hostOf, sshOptions, withCommonOptions, type CommonOptions } from './ssh-options'
 
 export function memberCommands(fallback: string, finish: Finish): readonly Command[] {
-  return [lieCommand(fallback, finish), trustCommand(fallback, finish), memberCommand(fallback, finish), replaceCommand(fallback, finish), transferCommand(fallback, finish), recoverCommand(fallback, finish)]
+  return [
+    lieCommand(fallback, finish),
+    trustCommand(fallback, finish),
+    memberCommand(fallback, finish),
+    replaceCommand(fallback, finish),
+    transferCommand(fallback, finish),
+    recoverCommand(fallback, finish),
+  ]
 }
 
 function lieCommand(fallback: string, finish: Finish): Command {
-  return new Command('lie').description('make a member of a PBFT cluster lie to the others, or be honest again')
-    .argument('<cluster>', 'name or id').argument('<node>', 'for example n1').addArgument(new Argument('<behaviour>', 'what it does').choices(BEHAVIOURS))
+  return new Command('lie')
+    .description('make a member of a PBFT cluster lie to the others, or be honest again')
+    .argument('<cluster>', 'name or id')
+    .argument('<node>', 'for example n1')
+    .addArgument(new Argument('<behaviour>', 'what it does').choices(BEHAVIOURS))
     .addOption(dataOption(fallback))
-    .action(async (cluster: string, node: string, behaviour: Behaviour, options: SandboxOptions) => { finish(await lie(options.data, cluster, node, behaviour)) })
-    .addHelpText('after', `
+    .action(async (cluster: string, node: string, behaviour: Behaviour, options: SandboxOptions) => {
+      finish(await lie(options.data, cluster, node, behaviour))
+    })
+    .addHelpText(
+      'after',
+      `
 equivocate tells different members different things, forge signs and answers what is not so, silent takes part in nothing.
 
 Examples:
   $ quorate cluster lie generals n1 equivocate
   $ quorate cluster lie generals n1 honest
-${EXIT_CODES_HELP}`)
+${EXIT_CODES_HELP}`,
+    )
 }
 
 async function lie(dataDirectory: string, cluster: string, nodeId: string, behaviour: Behaviour): Promise<Outcome> {
@@ -41,15 +59,23 @@ async function lie(dataDirectory: string, cluster: string, nodeId: string, behav
 }
 
 function trustCommand(fallback: string, finish: Finish): Command {
-  return new Command('trust').description('trust a member of a PBFT cluster again that was proved to have lied')
-    .argument('<cluster>', 'name or id').argument('<node>', 'for example n3').addOption(dataOption(fallback))
-    .action(async (cluster: string, node: string, options: SandboxOptions) => { finish(await trust(options.data, cluster, node)) })
-    .addHelpText('after', `
+  return new Command('trust')
+    .description('trust a member of a PBFT cluster again that was proved to have lied')
+    .argument('<cluster>', 'name or id')
+    .argument('<node>', 'for example n3')
+    .addOption(dataOption(fallback))
+    .action(async (cluster: string, node: string, options: SandboxOptions) => {
+      finish(await trust(options.data, cluster, node))
+    })
+    .addHelpText(
+      'after',
+      `
 Find out first why it lied: it ran something else, its disk forgot what it had said, or its key is in other hands.
 
 Examples:
   $ quorate cluster trust generals n3
-${EXIT_CODES_HELP}`)
+${EXIT_CODES_HELP}`,
+    )
 }
 
 async function trust(dataDirectory: string, cluster: string, nodeId: string): Promise<Outcome> {
@@ -60,72 +86,148 @@ async function trust(dataDirectory: string, cluster: string, nodeId: string): Pr
 }
 
 function memberCommand(fallback: string, finish: Finish): Command {
-  const member = new Command('member').description('add, remove, replace, refill or promote a member; where members are fixed, refill alone')
+  const member = new Command('member').description(
+    'add, remove, replace, refill or promote a member; where members are fixed, refill alone',
+  )
   const sub = (name: string, description: string): Command =>
-    withCommonOptions(member.command(name).description(description).addOption(clusterOption())).addOption(dataOption(fallback))
-  const change = async (options: MemberOptions, what: Change): Promise<void> => { finish(await changeMember(options, what)) }
+    withCommonOptions(member.command(name).description(description).addOption(clusterOption())).addOption(
+      dataOption(fallback),
+    )
+  const change = async (options: MemberOptions, what: Change): Promise<void> => {
+    finish(await changeMember(options, what))
+  }
   sub('add', 'start a node more; it learns first, and votes by itself once it has caught up')
     .addOption(new Option('--learner', 'it does not vote until it is promoted').conflicts('witness'))
-    .addOption(new Option('--witness', 'Raft, primary-backup, chain: it votes and keeps no data, and never does anything else'))
+    .addOption(
+      new Option('--witness', 'Raft, primary-backup, chain: it votes and keeps no data, and never does anything else'),
+    )
     .addOption(hostOption())
     .action((options: OnHost & { learner?: boolean; witness?: boolean }) =>
-      change(options, { kind: 'add', member: options.witness === true ? 'witness' : options.learner === true ? 'learner' : 'voter', ...hostIn(options) }))
-  sub('remove', 'take a member out; its process ends and its folder is removed').argument('<node>').addOption(lossOption())
+      change(options, {
+        kind: 'add',
+        member: options.witness === true ? 'witness' : options.learner === true ? 'learner' : 'voter',
+        ...hostIn(options),
+      }),
+    )
+  sub('remove', 'take a member out; its process ends and its folder is removed')
+    .argument('<node>')
+    .addOption(lossOption())
     .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'remove', nodeId, ...lossIn(options) }))
-  sub('replace', 'put a new node in the place of a member, which may be down: it catches up, then the group swaps the two in one step').argument('<node>').addOption(lossOption()).addOption(hostOption())
-    .action((nodeId: string, options: OnHost) => change(options, { kind: 'replace', nodeId, ...lossIn(options), ...hostIn(options) }))
-  sub('refill', 'fill a damaged member again from the others: a new node gets what a quorum of them agrees on, and takes its place; where members are fixed, the same node').argument('<node>').addOption(lossOption())
+  sub(
+    'replace',
+    'put a new node in the place of a member, which may be down: it catches up, then the group swaps the two in one step',
+  )
+    .argument('<node>')
+    .addOption(lossOption())
+    .addOption(hostOption())
+    .action((nodeId: string, options: OnHost) =>
+      change(options, { kind: 'replace', nodeId, ...lossIn(options), ...hostIn(options) }),
+    )
+  sub(
+    'refill',
+    'fill a damaged member again from the others: a new node gets what a quorum of them agrees on, and takes its place; where members are fixed, the same node',
+  )
+    .argument('<node>')
+    .addOption(lossOption())
     .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'refill', nodeId, ...lossIn(options) }))
-  sub('cancel', 'end a replacement while the new node still catches up: that node is taken back')
-    .action((options: MemberOptions) => change(options, { kind: 'cancel' }))
-  sub('promote', 'make a learner a voter').argument('<node>')
+  sub('cancel', 'end a replacement while the new node still catches up: that node is taken back').action(
+    (options: MemberOptions) => change(options, { kind: 'cancel' }),
+  )
+  sub('promote', 'make a learner a voter')
+    .argument('<node>')
     .action((nodeId: string, options: MemberOptions) => change(options, { kind: 'promote', nodeId }))
-  return member.addHelpText('after', `
+  return member.addHelpText(
+    'after',
+    `
 Examples:
   $ quorate cluster member add
   $ quorate cluster member add --witness --cluster demo
   $ quorate cluster member remove n2 --cluster demo
   $ quorate cluster member replace n2 --cluster demo
   $ quorate cluster member refill n2 --cluster demo
-${EXIT_CODES_HELP}`)
+${EXIT_CODES_HELP}`,
+  )
 }
 
 interface MemberOptions extends SandboxOptions, CommonOptions {
   readonly acceptLoss?: boolean
 }
-const lossOption = (): Option => new Option('--accept-loss', 'multi-primary and quorum: give up the writes that only members hold which are down or being filled')
+const lossOption = (): Option =>
+  new Option(
+    '--accept-loss',
+    'multi-primary and quorum: give up the writes that only members hold which are down or being filled',
+  )
 const lossIn = ({ acceptLoss }: MemberOptions) => (acceptLoss === true ? { acceptLoss } : {})
 
 interface OnHost extends MemberOptions {
   readonly host?: string
 }
-const hostOption = (): Option => new Option('--host <host>', 'run the new node on this host of your SSH configuration; db4=10.0.0.8 names the address that hosts use among themselves')
+const hostOption = (): Option =>
+  new Option(
+    '--host <host>',
+    'run the new node on this host of your SSH configuration; db4=10.0.0.8 names the address that hosts use among themselves',
+  )
 const hostIn = ({ host }: OnHost) => (host === undefined ? {} : { host: hostOf(host) })
 
 /** `quorate cluster replace NAME MEMBER --host HOST` */
 function replaceCommand(fallback: string, finish: Finish): Command {
-  const command = new Command('replace').description('put a new node in the place of a member, which may be down; the same as `member replace`').argument('<cluster>', 'name or id').argument('<node>', 'for example n2')
-    .addOption(lossOption()).addOption(hostOption())
-  return withCommonOptions(command).addOption(dataOption(fallback))
-    .action(async (cluster: string, nodeId: string, options: OnHost) => { finish(await changeMember({ ...options, cluster }, { kind: 'replace', nodeId, ...lossIn(options), ...hostIn(options) })) })
-    .addHelpText('after', `
+  const command = new Command('replace')
+    .description('put a new node in the place of a member, which may be down; the same as `member replace`')
+    .argument('<cluster>', 'name or id')
+    .argument('<node>', 'for example n2')
+    .addOption(lossOption())
+    .addOption(hostOption())
+  return withCommonOptions(command)
+    .addOption(dataOption(fallback))
+    .action(async (cluster: string, nodeId: string, options: OnHost) => {
+      finish(
+        await changeMember(
+          { ...options, cluster },
+          { kind: 'replace', nodeId, ...lossIn(options), ...hostIn(options) },
+        ),
+      )
+    })
+    .addHelpText(
+      'after',
+      `
 Examples:
   $ quorate cluster replace west n2 --host db4
-${EXIT_CODES_HELP}`)
+${EXIT_CODES_HELP}`,
+    )
 }
 
 type Change = SandboxMemberChange | { readonly kind: 'cancel' }
 
 async function changeMember(options: MemberOptions, change: Change): Promise<Outcome> {
-  return inForm(await onCluster(options.data, options.cluster, async (connection, info) => {
-    const wrong = 'nodeId' in change ? await unknownNode(connection, info, [change.nodeId]) : null
-    if (wrong !== null) return wrong
-    const done = change.kind === 'cancel' ? await connection.call('sandbox.cancel', { clusterId: info.id, kind: 'replace' }) : await connection.call('sandbox.member', { clusterId: info.id, change, ...sshOptions(options) }, { timeoutMs: CREATE_TIMEOUT_MS })
-    const ended = done.ok ? await untilEnded(connection, info, change.kind === 'cancel') : done
-    if (!ended.ok) return failed(ended.error)
-    const after = await describeAfter(connection, info)
-    return ended.value?.kind === 'replace' && ended.value.phase === 'done' ? { ...after, stdout: `${ended.value.steps.map(({ nodeId }) => nodeId).join(' took the place of ')}.\n${after.stdout ?? ''}` } : after
-  }, options), options.json)
+  return inForm(
+    await onCluster(
+      options.data,
+      options.cluster,
+      async (connection, info) => {
+        const wrong = 'nodeId' in change ? await unknownNode(connection, info, [change.nodeId]) : null
+        if (wrong !== null) return wrong
+        const done =
+          change.kind === 'cancel'
+            ? await connection.call('sandbox.cancel', { clusterId: info.id, kind: 'replace' })
+            : await connection.call(
+                'sandbox.member',
+                { clusterId: info.id, change, ...sshOptions(options) },
+                { timeoutMs: CREATE_TIMEOUT_MS },
+              )
+        const ended = done.ok ? await untilEnded(connection, info, change.kind === 'cancel') : done
+        if (!ended.ok) return failed(ended.error)
+        const after = await describeAfter(connection, info)
+        return ended.value?.kind === 'replace' && ended.value.phase === 'done'
+          ? {
+              ...after,
+              stdout: `${ended.value.steps.map(({ nodeId }) => nodeId).join(' took the place of ')}.\n${after.stdout ?? ''}`,
+            }
+          : after
+      },
+      options,
+    ),
+    options.json,
+  )
 }
 
 interface TransferOptions extends SandboxOptions {
@@ -133,58 +235,95 @@ interface TransferOptions extends SandboxOptions {
 }
 
 function transferCommand(fallback: string, finish: Finish): Command {
-  return new Command('transfer').description('hand leadership to a voter; to the most up-to-date one where none is named').argument('[node]')
+  return new Command('transfer')
+    .description('hand leadership to a voter; to the most up-to-date one where none is named')
+    .argument('[node]')
     .option('--group <group>', 'in this group of a sharded cluster (default: 0, the configuration group)')
-    .addOption(clusterOption()).addOption(dataOption(fallback))
-    .action(async (node: string | undefined, options: TransferOptions) => { finish(await transfer(options, node ?? null)) })
-    .addHelpText('after', `
+    .addOption(clusterOption())
+    .addOption(dataOption(fallback))
+    .action(async (node: string | undefined, options: TransferOptions) => {
+      finish(await transfer(options, node ?? null))
+    })
+    .addHelpText(
+      'after',
+      `
 Examples:
   $ quorate cluster transfer
   $ quorate cluster transfer n3 --cluster demo
   $ quorate cluster transfer n3 --group 2 --cluster shop
-${EXIT_CODES_HELP}`)
+${EXIT_CODES_HELP}`,
+    )
 }
 
 async function transfer(options: TransferOptions, to: string | null): Promise<Outcome> {
   const group = options.group === undefined ? null : parseGroup(options.group)
   if (group?.ok === false) return failed(group.error)
   return onCluster(options.data, options.cluster, async (connection, info) => {
-    const done = await connection.call('sandbox.transfer', { clusterId: info.id, to, ...(group && { group: group.value }) })
+    const done = await connection.call('sandbox.transfer', {
+      clusterId: info.id,
+      to,
+      ...(group && { group: group.value }),
+    })
     const state = await connection.call('sandbox.state', { clusterId: info.id })
-    const of = group?.value ? ` of group ${group.value}` : state.ok && state.value.shards ? ' of the configuration group' : ''
+    const of = group?.value
+      ? ` of group ${group.value}`
+      : state.ok && state.value.shards
+        ? ' of the configuration group'
+        : ''
     return done.ok ? printed(`Leadership${of} was handed ${to === null ? 'on' : `to ${to}`}.`) : failed(done.error)
   })
 }
 
 function recoverCommand(fallback: string, finish: Finish): Command {
-  return new Command('recover').description('give up a majority that is lost for good: those that are left go on without it')
-    .argument('<name>', 'name of the cluster, in full').option('--accept-loss', 'what only the lost members held is lost: say that this is understood')
-    .option('--restart-terms', 'instead: begin the terms again where they are used up, so that nobody can be elected; loses nothing, and needs all members')
+  return new Command('recover')
+    .description('give up a majority that is lost for good: those that are left go on without it')
+    .argument('<name>', 'name of the cluster, in full')
+    .option('--accept-loss', 'what only the lost members held is lost: say that this is understood')
+    .option(
+      '--restart-terms',
+      'instead: begin the terms again where they are used up, so that nobody can be elected; loses nothing, and needs all members',
+    )
     .addOption(dataOption(fallback))
-    .action(async (name: string, options: SandboxOptions) => { finish(await recover(name, options)) })
-    .addHelpText('after', `
+    .action(async (name: string, options: SandboxOptions) => {
+      finish(await recover(name, options))
+    })
+    .addHelpText(
+      'after',
+      `
 Writes that only the lost members held are lost, even acknowledged ones. Bring the members back instead wherever that is possible.
 In a sharded cluster only the groups that have lost their majority are forced. Without --accept-loss the command says what would be lost.
 
 Examples:
   $ quorate cluster recover demo --accept-loss
   $ quorate cluster recover demo --restart-terms
-${EXIT_CODES_HELP}`)
+${EXIT_CODES_HELP}`,
+    )
 }
 
-async function recover(name: string, { data, acceptLoss, restartTerms }: SandboxOptions & { acceptLoss?: boolean; restartTerms?: boolean }): Promise<Outcome> {
+async function recover(
+  name: string,
+  { data, acceptLoss, restartTerms }: SandboxOptions & { acceptLoss?: boolean; restartTerms?: boolean },
+): Promise<Outcome> {
   return onCluster(data, name, async (connection, info) => {
     if (acceptLoss !== true && restartTerms !== true) return mustAccept(connection, info)
     if (restartTerms === true) {
       const restarted = await connection.call('sandbox.restartTerms', { clusterId: info.id, name })
       return restarted.ok ? describeAfter(connection, info) : failed(restarted.error)
     }
-    const done = await connection.call('sandbox.recover', { clusterId: info.id, name }, { timeoutMs: CREATE_TIMEOUT_MS })
+    const done = await connection.call(
+      'sandbox.recover',
+      { clusterId: info.id, name },
+      { timeoutMs: CREATE_TIMEOUT_MS },
+    )
     if (!done.ok) return failed(done.error)
     const after = await describeAfter(connection, info)
     const { losses } = done.value
-    const givenUp = 'The cluster goes on without the lost members. Add others in their place with `quorate cluster member add`.'
-    return { ...after, stdout: printable([...(losses === undefined ? [] : describeLosses(losses)), givenUp, after.stdout].join('\n')) }
+    const givenUp =
+      'The cluster goes on without the lost members. Add others in their place with `quorate cluster member add`.'
+    return {
+      ...after,
+      stdout: printable([...(losses === undefined ? [] : describeLosses(losses)), givenUp, after.stdout].join('\n')),
+    }
   })
 }
 
@@ -194,13 +333,27 @@ async function mustAccept(connection: ConsoleClient, info: ClusterInfo): Promise
   const possible = supported(state.value.protocol, 'recover')
   if (!possible.ok) return failed(possible.error)
   const lost = state.value.nodes.filter((node) => node.state !== 'running').map(({ nodeId }) => nodeId)
-  const losses = state.value.shards && await connection.call('shards.losses', { clusterId: info.id })
+  const losses = state.value.shards && (await connection.call('shards.losses', { clusterId: info.id }))
   const view = await connection.call('clusters.view', { clusterId: info.id })
-  const hasQuorum = losses === undefined ? view.ok && ['quorate', 'at-risk'].includes(view.value.derivation.state) : losses.ok && losses.value.groups.length === 0
-  if (hasQuorum) return failed({ code: 'still-quorate', message: `${info.name} has its quorum, so it needs no recovery.`, hint: 'Refill a damaged member, and replace one that is gone: see `quorate cluster member --help`.' })
-  const inGroups = losses?.ok === true ? describeLosses(losses.value).map((line) => `\n  ${line}`).join('') : ''
+  const hasQuorum =
+    losses === undefined
+      ? view.ok && ['quorate', 'at-risk'].includes(view.value.derivation.state)
+      : losses.ok && losses.value.groups.length === 0
+  if (hasQuorum)
+    return failed({
+      code: 'still-quorate',
+      message: `${info.name} has its quorum, so it needs no recovery.`,
+      hint: 'Refill a damaged member, and replace one that is gone: see `quorate cluster member --help`.',
+    })
+  const inGroups =
+    losses?.ok === true
+      ? describeLosses(losses.value)
+          .map((line) => `\n  ${line}`)
+          .join('')
+      : ''
   return failed({
-    code: 'usage', message: `Writes that only ${lost.length === 0 ? 'the lost members' : lost.join(' and ')} hold would be lost for good, even acknowledged ones.${inGroups}`,
+    code: 'usage',
+    message: `Writes that only ${lost.length === 0 ? 'the lost members' : lost.join(' and ')} hold would be lost for good, even acknowledged ones.${inGroups}`,
     hint: 'Bring members back if they can come back. If they cannot, copy their folders: a recovery removes them, with all that is still intact in them. Then repeat this with --accept-loss.',
   })
 }

@@ -19,25 +19,51 @@ interface Options extends GivenTargetOptions {
 
 const TIMEOUT_MS_MAX = 60_000
 
-export function observeCommand(fallback: string, environment: NodeJS.ProcessEnv, watcher: () => Watcher, finish: Finish): Command {
-  const command = new Command('observe').description('ask every member of a cluster once, and tell what each says and what follows')
+export function observeCommand(
+  fallback: string,
+  environment: NodeJS.ProcessEnv,
+  watcher: () => Watcher,
+  finish: Finish,
+): Command {
+  const command = new Command('observe')
+    .description('ask every member of a cluster once, and tell what each says and what follows')
     .argument('<target>', 'an address, or the name of a cluster that a running console knows')
     .option('--json', 'print JSON as described in docs/json.md')
     .option('--watch', 'go on, and print a line at each change (with --json: one document a line); ends with Ctrl-C')
     .option('--group <name>', 'tell of one queue, shard or stream only, as if it were a cluster of its own')
     .option('--timeout <ms>', 'how long a member may take to answer', '1500')
   return withTargetOptions(command)
-    .addOption(sshConfigOption()).addOption(acceptNewOption()).addOption(allowCommandsOption())
+    .addOption(sshConfigOption())
+    .addOption(acceptNewOption())
+    .addOption(allowCommandsOption())
     .addOption(dataOption(fallback))
     .action(async (text: string, options: Options) => {
       const { acceptNew = false, allowCommands = false } = sshOptions(options)
       const timeoutMs = parseInteger(options.timeout, 50, TIMEOUT_MS_MAX, 'time in milliseconds')
-      if (!timeoutMs.ok) { finish(failed(timeoutMs.error)); return }
+      if (!timeoutMs.ok) {
+        finish(failed(timeoutMs.error))
+        return
+      }
       const target = await readTarget(text, options, environment)
-      if (!target.ok) { finish(failed(target.error)); return }
-      finish(await observe(target.value, { json: options.json === true, group: options.group ?? null, watcher: options.watch === true ? watcher() : null, timeoutMs: timeoutMs.value, dataDirectory: options.data, acceptNew, allowCommands }))
+      if (!target.ok) {
+        finish(failed(target.error))
+        return
+      }
+      finish(
+        await observe(target.value, {
+          json: options.json === true,
+          group: options.group ?? null,
+          watcher: options.watch === true ? watcher() : null,
+          timeoutMs: timeoutMs.value,
+          dataDirectory: options.data,
+          acceptNew,
+          allowCommands,
+        }),
+      )
     })
-    .addHelpText('after', `
+    .addHelpText(
+      'after',
+      `
 ${ADDRESSES_HELP}
 
 Examples:
@@ -47,5 +73,6 @@ Examples:
   $ quorate observe ${EXAMPLE_ADDRESS} --via db1
   $ quorate observe "Local cluster" --watch
   $ quorate observe events --group orders
-${EXIT_CODES_HELP}`)
+${EXIT_CODES_HELP}`,
+    )
 }

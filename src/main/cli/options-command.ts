@@ -4,7 +4,16 @@ import type { ClusterInfo } from '../../contract/clusters'
 import type { Operation } from '../../contract/operations'
 import type { OptionsPlan, SandboxState } from '../../contract/sandbox'
 import { optionsOffered } from '../../contract/shards'
-import { countsMembers, OPTION_NAMES, OPTIONS, optionsOf, PROTOCOLS, type OptionChange, type OptionName, type ProtocolOptions } from '../../core/protocols'
+import {
+  countsMembers,
+  OPTION_NAMES,
+  OPTIONS,
+  optionsOf,
+  PROTOCOLS,
+  type OptionChange,
+  type OptionName,
+  type ProtocolOptions,
+} from '../../core/protocols'
 import type { ConsoleClient } from '../../wire/client'
 import { EXIT, EXIT_CODES_HELP } from './exit-codes'
 import { dataOption, type Finish } from './fault-command'
@@ -24,15 +33,27 @@ interface Given {
 const HOW = { rolling: 'members are restarted one at a time', stopped: 'while the cluster is stopped' } as const
 
 export function optionsCommand(fallback: string, finish: Finish): Command {
-  return new Command('options').description('what the members run with; with --set, change it')
+  return new Command('options')
+    .description('what the members run with; with --set, change it')
     .argument('[name]', 'name or id of the cluster (needed where there are several)')
-    .addOption(new Option('--set <option=value...>', `options to change: ${OPTION_NAMES.map((option) => OPTIONS[option].notation).join(', ')}`))
+    .addOption(
+      new Option(
+        '--set <option=value...>',
+        `options to change: ${OPTION_NAMES.map((option) => OPTIONS[option].notation).join(', ')}`,
+      ),
+    )
     .option('--dry-run', 'with --set: say what would happen, and change nothing')
-    .addOption(new Option('--continue', 'go on with a change that stopped or was cancelled').conflicts(['set', 'cancel']))
+    .addOption(
+      new Option('--continue', 'go on with a change that stopped or was cancelled').conflicts(['set', 'cancel']),
+    )
     .addOption(new Option('--cancel', 'restart no further member').conflicts('set'))
     .addOption(dataOption(fallback))
-    .action(async (name: string | undefined, given: Given) => { finish(await options(name, given)) })
-    .addHelpText('after', `
+    .action(async (name: string | undefined, given: Given) => {
+      finish(await options(name, given))
+    })
+    .addHelpText(
+      'after',
+      `
 A running cluster restarts its members one at a time, each only while the others keep their quorum without it, and the next only once it has
 caught up. The console does this: ending the command does not end the change; --cancel does. How reads are answered changes while the cluster is stopped.
 
@@ -46,20 +67,29 @@ Examples:
   $ quorate cluster options demo --set snapshot-after=5000 forwarding=on
   $ quorate cluster options demo --set prefer=n2,n1
   $ quorate cluster down demo && quorate cluster options demo --set reads=lease
-${EXIT_CODES_HELP}`)
+${EXIT_CODES_HELP}`,
+    )
 }
 
-async function options(name: string | undefined, { data, set, dryRun, continue: goesOn, cancel }: Given): Promise<Outcome> {
+async function options(
+  name: string | undefined,
+  { data, set, dryRun, continue: goesOn, cancel }: Given,
+): Promise<Outcome> {
   const parsed = parseAssignments(set ?? [])
   if (!parsed.ok) return failed(parsed.error)
-  return onCluster(data, name, async (connection, info) => {
-    if (cancel === true) {
-      const cancelled = await connection.call('sandbox.cancel', { clusterId: info.id, kind: 'options' })
-      return cancelled.ok ? describedAfter(connection, info) : failed(cancelled.error)
-    }
-    if (set === undefined && goesOn !== true) return described(connection, info)
-    return dryRun === true ? planned(connection, info, parsed.value) : changed(connection, info, parsed.value)
-  }, { onlyLooks: cancel !== true && (dryRun === true || (set === undefined && goesOn !== true)) })
+  return onCluster(
+    data,
+    name,
+    async (connection, info) => {
+      if (cancel === true) {
+        const cancelled = await connection.call('sandbox.cancel', { clusterId: info.id, kind: 'options' })
+        return cancelled.ok ? describedAfter(connection, info) : failed(cancelled.error)
+      }
+      if (set === undefined && goesOn !== true) return described(connection, info)
+      return dryRun === true ? planned(connection, info, parsed.value) : changed(connection, info, parsed.value)
+    },
+    { onlyLooks: cancel !== true && (dryRun === true || (set === undefined && goesOn !== true)) },
+  )
 }
 
 function valueOf(chosen: ProtocolOptions, name: OptionName): string {
@@ -84,12 +114,26 @@ function inForce({ nodes }: SandboxState, option: OptionName): string {
 export function describeOptions(info: Pick<ClusterInfo, 'name' | 'id'>, state: SandboxState): string {
   const heading = `${info.name} (${info.id}, ${PROTOCOLS[state.protocol].title}): ${state.phase}`
   const { options: next } = state
-  const rows = optionsOffered(state.protocol, state.shards !== undefined).map((option) => [`  ${OPTIONS[option].notation}`, inForce(state, option), valueOf(next, option), valueOf(optionsOf(state.protocol), option), HOW[OPTIONS[option].changes]])
-  return [heading, columns([['  OPTION', 'IN FORCE', 'FROM THE NEXT START', 'DEFAULT', 'CHANGES'], ...rows]), ...(state.operation?.kind === 'options' ? [describeChange(state.operation)] : [])].join('\n')
+  const rows = optionsOffered(state.protocol, state.shards !== undefined).map((option) => [
+    `  ${OPTIONS[option].notation}`,
+    inForce(state, option),
+    valueOf(next, option),
+    valueOf(optionsOf(state.protocol), option),
+    HOW[OPTIONS[option].changes],
+  ])
+  return [
+    heading,
+    columns([['  OPTION', 'IN FORCE', 'FROM THE NEXT START', 'DEFAULT', 'CHANGES'], ...rows]),
+    ...(state.operation?.kind === 'options' ? [describeChange(state.operation)] : []),
+  ].join('\n')
 }
 
 const PHASES: Readonly<Record<Operation['phase'], string>> = {
-  running: 'is under way', cancelling: 'is being cancelled', done: 'is done', cancelled: 'was cancelled', failed: 'stopped',
+  running: 'is under way',
+  cancelling: 'is being cancelled',
+  done: 'is done',
+  cancelled: 'was cancelled',
+  failed: 'stopped',
 }
 
 function describeChange({ phase, steps, failure }: Operation): string {
@@ -97,16 +141,30 @@ function describeChange({ phase, steps, failure }: Operation): string {
   return `The last change ${PHASES[phase]}: ${at}${failure === null ? '' : `\n  ${failure.message}\n  What to do: ${failure.hint ?? 'Look at the members.'}`}`
 }
 
-async function described(connection: ConsoleClient, info: ClusterInfo, exitCode: Outcome['exitCode'] = EXIT.ok): Promise<Outcome> {
+async function described(
+  connection: ConsoleClient,
+  info: ClusterInfo,
+  exitCode: Outcome['exitCode'] = EXIT.ok,
+): Promise<Outcome> {
   const state = await connection.call('sandbox.state', { clusterId: info.id })
   return state.ok ? printed(describeOptions(info, state.value), exitCode) : failed(state.error)
 }
 
 export function describePlan({ changes, restarts, later, canLose, refused }: OptionsPlan): string {
   return [
-    ...(changes.length === 0 ? ['No option changes its value.'] : changes.map(({ option, from, to }) => `${OPTIONS[option].notation}: ${said(from)} → ${said(to)}`)),
-    restarts.length === 0 ? 'No member is restarted.' : `Restarted one at a time: ${restarts.map(({ nodeId, leads }) => (leads ? `${nodeId} (hands leadership on first)` : nodeId)).join(', ')}.`,
-    ...(canLose === null ? [] : [canLose < 0 ? 'Writes have stopped: there is no quorum.' : `Voters that may fail now: ${String(canLose)}; ${canLose === 0 ? 'none may be restarted' : `while one is restarted: ${String(canLose - 1)}`}.`]),
+    ...(changes.length === 0
+      ? ['No option changes its value.']
+      : changes.map(({ option, from, to }) => `${OPTIONS[option].notation}: ${said(from)} → ${said(to)}`)),
+    restarts.length === 0
+      ? 'No member is restarted.'
+      : `Restarted one at a time: ${restarts.map(({ nodeId, leads }) => (leads ? `${nodeId} (hands leadership on first)` : nodeId)).join(', ')}.`,
+    ...(canLose === null
+      ? []
+      : [
+          canLose < 0
+            ? 'Writes have stopped: there is no quorum.'
+            : `Voters that may fail now: ${String(canLose)}; ${canLose === 0 ? 'none may be restarted' : `while one is restarted: ${String(canLose - 1)}`}.`,
+        ]),
     ...(later.length === 0 ? [] : [`Down now, and with the new values once started: ${later.join(', ')}.`]),
     ...(refused === null ? [] : [`It would be refused: ${refused.message}`, `  What to do: ${refused.hint ?? ''}`]),
   ].join('\n')
@@ -119,7 +177,9 @@ function said(value: OptionChange['from']): string {
 
 async function planned(connection: ConsoleClient, info: ClusterInfo, wanted: ProtocolOptions): Promise<Outcome> {
   const plan = await connection.call('sandbox.planOptions', { clusterId: info.id, options: wanted })
-  return plan.ok ? printed(describePlan(plan.value), plan.value.refused === null ? EXIT.ok : EXIT.failed) : failed(plan.error)
+  return plan.ok
+    ? printed(describePlan(plan.value), plan.value.refused === null ? EXIT.ok : EXIT.failed)
+    : failed(plan.error)
 }
 
 async function changed(connection: ConsoleClient, info: ClusterInfo, wanted: ProtocolOptions): Promise<Outcome> {

@@ -7,6 +7,10 @@ export async function readPassword(file: string | undefined): Promise<Result<str
   try {
     return ok(file === undefined ? undefined : (await readFile(file, 'utf8')).replace(/\r?\n$/, ''))
   } catch (error) {
-    return fail('usage', `The password file cannot be read: ${(error as Error).message}.`, 'Give a file that holds the password on one line.')
+    return fail(
+      'usage',
+      `The password file cannot be read: ${(error as Error).message}.`,
+      'Give a file that holds the password on one line.',
+    )
   }
 }

@@ -1,4 +1,7 @@
-/** The person at the terminal: is told what goes on, and answers questions. Both on standard error, for the output belongs to the program that reads it. */
+/**
+ * The person at the terminal: is told what goes on, and answers questions. Both on standard error, for the output
+ * belongs to the program that reads it.
+ */
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
 import { printable } from './outcome'
@@ -33,32 +36,47 @@ export function personAt({ input, output, interrupt }: Places): Person {
   const show = (text: string | null): void => {
     if (!output.isTTY || isAsked || (text === null && !isShown)) return
     isShown = text !== null
-    output.write(`${CLEARED}${printable(text ?? '').replaceAll('\n', ' ').slice(0, (output.columns || COLUMNS) - 1)}`)
+    output.write(
+      `${CLEARED}${printable(text ?? '')
+        .replaceAll('\n', ' ')
+        .slice(0, (output.columns || COLUMNS) - 1)}`,
+    )
   }
-  const read = (text: string, { isVisible, signal }: Parameters<Person['ask']>[1]): Promise<string | null> => new Promise((resolve) => {
-    if (signal.aborted) return resolve(null)
-    show(null)
-    isAsked = true
-    const shown = printable(text)
-    const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() })
-    const reader = createInterface({ input, output: isVisible ? output : nowhere, terminal: true, historySize: 0, prompt: shown })
-    const end = (answer: string | null): void => {
-      if (!isAsked) return
-      isAsked = false
-      reader.close()
-      if (!isVisible || answer === null) output.write('\n')
-      resolve(answer)
-    }
-    if (!isVisible) output.write(shown)
-    reader.once('line', end).once('close', () => end(null)).once('SIGINT', () => {
-      end(null)
-      interrupt()
+  const read = (text: string, { isVisible, signal }: Parameters<Person['ask']>[1]): Promise<string | null> =>
+    new Promise((resolve) => {
+      if (signal.aborted) return resolve(null)
+      show(null)
+      isAsked = true
+      const shown = printable(text)
+      const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() })
+      const reader = createInterface({
+        input,
+        output: isVisible ? output : nowhere,
+        terminal: true,
+        historySize: 0,
+        prompt: shown,
+      })
+      const end = (answer: string | null): void => {
+        if (!isAsked) return
+        isAsked = false
+        reader.close()
+        if (!isVisible || answer === null) output.write('\n')
+        resolve(answer)
+      }
+      if (!isVisible) output.write(shown)
+      reader
+        .once('line', end)
+        .once('close', () => end(null))
+        .once('SIGINT', () => {
+          end(null)
+          interrupt()
+        })
+      signal.addEventListener('abort', () => end(null), { once: true })
+      reader.prompt()
     })
-    signal.addEventListener('abort', () => end(null), { once: true })
-    reader.prompt()
-  })
   return {
-    answers, show,
+    answers,
+    show,
     ask: (text, options) => {
       const answer = before.then(() => read(text, options))
       before = answer
@@ -74,4 +92,9 @@ export function personAt({ input, output, interrupt }: Places): Person {
 let person: Person | null = null
 
 /** The person who started this command. */
-export const personHere = (): Person => (person ??= personAt({ input: process.stdin, output: process.stderr, interrupt: () => process.kill(process.pid, 'SIGINT') }))
+export const personHere = (): Person =>
+  (person ??= personAt({
+    input: process.stdin,
+    output: process.stderr,
+    interrupt: () => process.kill(process.pid, 'SIGINT'),
+  }))

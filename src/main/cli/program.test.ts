@@ -12,9 +12,13 @@ test('--help is everywhere, with examples and exit codes', async () => {
 })
 
 test.each([
-  [['fly'], 'unknown command'], [['observe'], 'missing required argument'], [['observe', 'ftp://x'], 'knows no ftp:// addresses'],
-  [['observe', 'etcd://user:secret@host'], 'do not belong in the target'], [['observe', 'http://localhost:2379'], 'Write etcd://localhost:2379'],
-  [['observe', 'etcd://h', '--timeout', 'soon'], 'soon is no time'], [['serve', '--port', '99999'], '99999 is no port'],
+  [['fly'], 'unknown command'],
+  [['observe'], 'missing required argument'],
+  [['observe', 'ftp://x'], 'knows no ftp:// addresses'],
+  [['observe', 'etcd://user:secret@host'], 'do not belong in the target'],
+  [['observe', 'http://localhost:2379'], 'Write etcd://localhost:2379'],
+  [['observe', 'etcd://h', '--timeout', 'soon'], 'soon is no time'],
+  [['serve', '--port', '99999'], '99999 is no port'],
   [['sandbox', 'up', '--nodes', '2'], "'2' is invalid"],
 ])('%j is wrong usage', async (argv, words) => {
   const { code, stdout, stderr } = await runHere(...argv)
@@ -25,8 +29,13 @@ test.each([
 })
 
 test.each([
-  [['put', 'k'], "missing required argument 'value'"], [['cas', 'k', 'v'], 'The new value is missing'], [['cas', '--absent', 'k', 'v', 'w'], 'With --absent there is no expected value'],
-  [['get', ''], 'is empty'], [['add', 'c', 'many'], 'cannot be added'], [['scan', '--limit', '0'], 'no number of keys'], [['lock', 'l'], "missing required argument 'command'"],
+  [['put', 'k'], "missing required argument 'value'"],
+  [['cas', 'k', 'v'], 'The new value is missing'],
+  [['cas', '--absent', 'k', 'v', 'w'], 'With --absent there is no expected value'],
+  [['get', ''], 'is empty'],
+  [['add', 'c', 'many'], 'cannot be added'],
+  [['scan', '--limit', '0'], 'no number of keys'],
+  [['lock', 'l'], "missing required argument 'command'"],
   [['lock', 'l', '--wait', 'long', '--', 'true'], 'no time in seconds'],
 ])('%j is wrong usage', async (argv, words) => {
   const { code, stderr } = await runHere('data', ...argv)
@@ -34,7 +43,20 @@ test.each([
   expect(stderr).toContain(words)
 })
 
-test.each([['get'], ['put'], ['append'], ['cas'], ['delete'], ['scan'], ['enqueue'], ['dequeue'], ['add'], ['count'], ['lock'], ['holder']])('data %s has its own help, with the exit codes', async (command) => {
+test.each([
+  ['get'],
+  ['put'],
+  ['append'],
+  ['cas'],
+  ['delete'],
+  ['scan'],
+  ['enqueue'],
+  ['dequeue'],
+  ['add'],
+  ['count'],
+  ['lock'],
+  ['holder'],
+])('data %s has its own help, with the exit codes', async (command) => {
   const { code, stdout } = await runHere('data', command, '--help')
   expect(code).toBe(0)
   expect(stdout).toMatch(/Usage[^]*Exit codes:\n {2}0 {2}done/)
@@ -43,18 +65,26 @@ test.each([['get'], ['put'], ['append'], ['cas'], ['delete'], ['scan'], ['enqueu
 test.each([
   [['sandbox', 'create', '--protocol', 'pbft', '--nodes', '3'], 'PBFT cluster cannot have 3 nodes'],
   [['sandbox', 'create', '--protocol', 'raft', '--nodes', '4'], 'Raft cluster cannot have 4 nodes'],
-  [['sandbox', 'create', '--protocol', 'pbft', '--forwarding'], 'PBFT cluster has no --forwarding'], [['sandbox', 'create', '--protocol', 'paxos', '--prefer', 'n1'], 'Multi-Paxos cluster has no --prefer'], [['sandbox', 'create', '--snapshot-after', '5'], 'no number of entries'],
-  [['sandbox', 'options', 'c', '--set', 'speed=11'], 'sets no option'], [['sandbox', 'options', 'c', '--set', 'reads=index', '--cancel'], 'cannot be used with'],
+  [['sandbox', 'create', '--protocol', 'pbft', '--forwarding'], 'PBFT cluster has no --forwarding'],
+  [['sandbox', 'create', '--protocol', 'paxos', '--prefer', 'n1'], 'Multi-Paxos cluster has no --prefer'],
+  [['sandbox', 'create', '--snapshot-after', '5'], 'no number of entries'],
+  [['sandbox', 'options', 'c', '--set', 'speed=11'], 'sets no option'],
+  [['sandbox', 'options', 'c', '--set', 'reads=index', '--cancel'], 'cannot be used with'],
   [['sandbox', 'member', 'add', '--learner', '--witness'], 'cannot be used with'],
-  [['sandbox', 'create', 'one', '--name', 'other'], 'named twice: one and other'], [['sandbox', 'create', '--protocol', 'zab'], "'zab' is invalid"], [['sandbox', 'lie', 'c', 'n1', 'exaggerate'], "'exaggerate' is invalid"],
+  [['sandbox', 'create', 'one', '--name', 'other'], 'named twice: one and other'],
+  [['sandbox', 'create', '--protocol', 'zab'], "'zab' is invalid"],
+  [['sandbox', 'lie', 'c', 'n1', 'exaggerate'], "'exaggerate' is invalid"],
 ])('%j is wrong usage', async (argv, words) => {
   const { code, stderr } = await runHere(...argv)
   expect(code).toBe(2)
   expect(stderr).toContain(words)
 })
 
-test.each([['lie'], ['options'], ['member'], ['transfer'], ['recover'], ['create']])('sandbox %s has its own help, with examples', async (command) => {
-  const { code, stdout } = await runHere('sandbox', command, '--help')
-  expect(code).toBe(0)
-  expect(stdout).toContain('Usage')
-})
+test.each([['lie'], ['options'], ['member'], ['transfer'], ['recover'], ['create']])(
+  'sandbox %s has its own help, with examples',
+  async (command) => {
+    const { code, stdout } = await runHere('sandbox', command, '--help')
+    expect(code).toBe(0)
+    expect(stdout).toContain('Usage')
+  },
+)

@@ -34,16 +34,22 @@ export interface ProgramOptions extends ClusterCommandOptions {
 }
 
 function serveCommand(options: ProgramOptions, finish: Finish): Command {
-  return new Command('serve').description('run the console on loopback, for a browser; ends with Ctrl-C')
+  return new Command('serve')
+    .description('run the console on loopback, for a browser; ends with Ctrl-C')
     .option('--port <port>', 'port to listen on; 0 takes a free one', '0')
     .option('--no-sandbox-cluster', 'do not start a local cluster on the first run')
     .addOption(dataOption(options.dataDirectory))
     .action(async (given: { port: string; sandboxCluster: boolean; data: string }) => {
       const port = parseInteger(given.port, 0, 65_535, 'port')
-      if (!port.ok) { finish(failed(port.error)); return }
+      if (!port.ok) {
+        finish(failed(port.error))
+        return
+      }
       finish(await options.serve({ dataDirectory: given.data, port: port.value, firstCluster: given.sandboxCluster }))
     })
-    .addHelpText('after', `
+    .addHelpText(
+      'after',
+      `
 The address it prints holds a token: whoever has it may use the console.
 /metrics is for Prometheus. Its token can only read, and stays in the file metrics-token of the data folder;
 delete the file before a start to renew it. Give a --port, so that the address stays too.
@@ -51,26 +57,43 @@ delete the file before a start to renew it. Give a --port, so that the address s
 Examples:
   $ quorate serve
   $ quorate serve --port 8123 --data ./data --no-sandbox-cluster
-${EXIT_CODES_HELP}`)
+${EXIT_CODES_HELP}`,
+    )
 }
 
 /** Every subcommand ends by an exception instead of ending the process, and prints where the program prints. */
 function adopt(command: Command, options: ProgramOptions): void {
-  command.helpCommand(false).exitOverride().configureOutput({
-    writeOut: options.write.out, writeErr: options.write.err, outputError: (text, write) => { write(`✗ ${text.replace(/^error: /, '')}`) },
-  })
+  command
+    .helpCommand(false)
+    .exitOverride()
+    .configureOutput({
+      writeOut: options.write.out,
+      writeErr: options.write.err,
+      outputError: (text, write) => {
+        write(`✗ ${text.replace(/^error: /, '')}`)
+      },
+    })
   command.showHelpAfterError('  What to do: see --help.')
   for (const sub of command.commands) adopt(sub, options)
 }
 
 export async function runProgram(argv: readonly string[], options: ProgramOptions): Promise<number> {
   let outcome: Outcome = { exitCode: EXIT.ok }
-  const finish: Finish = (result) => { outcome = result }
+  const finish: Finish = (result) => {
+    outcome = result
+  }
   const program = new Command('quorate')
     .description('Who leads, in which epoch, how far replication lags, and how many failures a cluster can still take.')
     .version(options.version, '-V, --version')
     .addCommand(serveCommand(options, finish))
-    .addCommand(observeCommand(options.dataDirectory, options.environment, () => ({ out: options.write.out, stop: options.simulator.stop() }), finish))
+    .addCommand(
+      observeCommand(
+        options.dataDirectory,
+        options.environment,
+        () => ({ out: options.write.out, stop: options.simulator.stop() }),
+        finish,
+      ),
+    )
     .addCommand(checkCommand(options.write.err, finish))
     .addCommand(probeCommand(options.dataDirectory, finish))
     .addCommand(clusterCommand(options, finish))
@@ -80,7 +103,9 @@ export async function runProgram(argv: readonly string[], options: ProgramOption
     .addCommand(simCommand({ ...options.simulator, write: options.write, planted: null, regressions: null }, finish))
     .addCommand(theoryCommand({ ...options.simulator, write: options.write }, finish))
     .addCommand(maelstromCommand(finish))
-    .addHelpText('after', `
+    .addHelpText(
+      'after',
+      `
 Examples:
   $ quorate observe ${EXAMPLE_ADDRESS}
   $ quorate incidents --since 2h
@@ -89,8 +114,10 @@ Examples:
   $ quorate serve --port 8123
 
 Every command has its own --help.${isPackaged ? ' Without a command, quorate opens its window.' : ''}
-${EXIT_CODES_HELP}`)
-  for (const each of [...listCommands(options.dataDirectory, finish), completionCommand(program, finish)]) program.addCommand(each)
+${EXIT_CODES_HELP}`,
+    )
+  for (const each of [...listCommands(options.dataDirectory, finish), completionCommand(program, finish)])
+    program.addCommand(each)
   adopt(program, options)
   try {
     await program.parseAsync([...argv], { from: 'user' })

@@ -4,7 +4,17 @@ import * as v from 'valibot'
 import { optionSchema } from '../../contract/fields'
 import { fail, ok, type Result } from '../../core/base'
 import type { OptionDescription, OptionValue, ProtocolName } from '../../core/machine'
-import { countsMembers, OPTION_NAMES, optionNames, optionOf, OPTIONS, PROTOCOL_NAMES, PROTOCOLS, type OptionName, type ProtocolOptions } from '../../core/protocols'
+import {
+  countsMembers,
+  OPTION_NAMES,
+  optionNames,
+  optionOf,
+  OPTIONS,
+  PROTOCOL_NAMES,
+  PROTOCOLS,
+  type OptionName,
+  type ProtocolOptions,
+} from '../../core/protocols'
 import { parseInteger } from './quantities'
 
 /** As they were typed, by the names that `flagOf` gives them. */
@@ -12,19 +22,36 @@ export type GivenProtocolOptions = Readonly<Record<string, unknown>>
 
 export function flagOf(name: OptionName): Option {
   const option = OPTIONS[name]
-  const hint = option.kind === 'choice' || (option.kind === 'number' && !countsMembers(option)) ? ` (default: ${defaultsOf(name)})` : ''
-  const place = { choice: ' <way>', switch: '', number: ` <${option.kind === 'number' ? option.unit : ''}>`, members: ' <members>' }[option.kind]
+  const hint =
+    option.kind === 'choice' || (option.kind === 'number' && !countsMembers(option))
+      ? ` (default: ${defaultsOf(name)})`
+      : ''
+  const place = {
+    choice: ' <way>',
+    switch: '',
+    number: ` <${option.kind === 'number' ? option.unit : ''}>`,
+    members: ' <members>',
+  }[option.kind]
   const flag = new Option(`--${option.notation}${place}`, option.help + hint)
   return option.kind === 'choice' ? flag.choices(option.choices) : flag
 }
 
 function defaultsOf(name: OptionName): string {
-  const defaults = PROTOCOL_NAMES.filter((each) => optionNames(each).includes(name)).map((each) => [String(optionOf(each, name).default), each])
-  return new Set(defaults.map(([value]) => value)).size === 1 ? String(OPTIONS[name].default) : defaults.map((each) => each.join(' for ')).join(', ')
+  const defaults = PROTOCOL_NAMES.filter((each) => optionNames(each).includes(name)).map((each) => [
+    String(optionOf(each, name).default),
+    each,
+  ])
+  return new Set(defaults.map(([value]) => value)).size === 1
+    ? String(OPTIONS[name].default)
+    : defaults.map((each) => each.join(' for ')).join(', ')
 }
 
 /** Refuses flags of other protocols. Null if no flag was given. */
-export function parseProtocolOptions(protocol: ProtocolName, given: GivenProtocolOptions, nodes?: number): Result<ProtocolOptions | null, 'usage'> {
+export function parseProtocolOptions(
+  protocol: ProtocolName,
+  given: GivenProtocolOptions,
+  nodes?: number,
+): Result<ProtocolOptions | null, 'usage'> {
   const typed = OPTION_NAMES.flatMap((name) => {
     const value = given[flagOf(name).attributeName()]
     return typeof value === 'string' || value === true ? [[name, value === true ? 'on' : value] as const] : []
@@ -32,9 +59,14 @@ export function parseProtocolOptions(protocol: ProtocolName, given: GivenProtoco
   if (typed.length === 0) return ok(null)
   const strangers = typed.flatMap(([name]) => (optionNames(protocol).includes(name) ? [] : [name]))
   if (strangers.length === 0) return parseEach(typed, nodes)
-  const having = PROTOCOL_NAMES.filter((each) => strangers.every((name) => optionNames(each).includes(name))).map((each) => PROTOCOLS[each].title)
-  return fail('usage', `A ${PROTOCOLS[protocol].title} cluster has no ${strangers.map((name) => `--${OPTIONS[name].notation}`).join(' and no ')}.`,
-    having.length === 0 ? 'Leave them out.' : `Leave it out, or choose ${having.join(' or ')}.`)
+  const having = PROTOCOL_NAMES.filter((each) => strangers.every((name) => optionNames(each).includes(name))).map(
+    (each) => PROTOCOLS[each].title,
+  )
+  return fail(
+    'usage',
+    `A ${PROTOCOLS[protocol].title} cluster has no ${strangers.map((name) => `--${OPTIONS[name].notation}`).join(' and no ')}.`,
+    having.length === 0 ? 'Leave them out.' : `Leave it out, or choose ${having.join(' or ')}.`,
+  )
 }
 
 /** `reads=lease`, `forwarding=on`, `snapshot-after=5000`, `prefer=n2,n1`, as they were typed. */
@@ -43,15 +75,26 @@ export function parseAssignments(assignments: readonly string[]): Result<Protoco
   for (const text of assignments) {
     const [, key = '', value = ''] = /^([^=]*)=(.*)$/.exec(text) ?? []
     const name = OPTION_NAMES.find((each) => OPTIONS[each].notation === key)
-    if (name === undefined) return fail('usage', `${text} sets no option.`, `Give ${OPTION_NAMES.map((each) => `${OPTIONS[each].notation}=${valuesOf(OPTIONS[each])}`).join(', ')}.`)
+    if (name === undefined)
+      return fail(
+        'usage',
+        `${text} sets no option.`,
+        `Give ${OPTION_NAMES.map((each) => `${OPTIONS[each].notation}=${valuesOf(OPTIONS[each])}`).join(', ')}.`,
+      )
     typed.push([name, value])
   }
   return parseEach(typed)
 }
 
-const valuesOf = (option: OptionDescription): string => (option.kind === 'choice' ? option.choices.join('|') : { switch: 'on|off', number: '<number>', members: '<members>' }[option.kind])
+const valuesOf = (option: OptionDescription): string =>
+  option.kind === 'choice'
+    ? option.choices.join('|')
+    : { switch: 'on|off', number: '<number>', members: '<members>' }[option.kind]
 
-function parseEach(typed: readonly (readonly [OptionName, string])[], nodes?: number): Result<ProtocolOptions, 'usage'> {
+function parseEach(
+  typed: readonly (readonly [OptionName, string])[],
+  nodes?: number,
+): Result<ProtocolOptions, 'usage'> {
   const parsed: [OptionName, OptionValue][] = []
   for (const [name, text] of typed) {
     const value = parseValue(OPTIONS[name], text, nodes)
@@ -62,12 +105,17 @@ function parseEach(typed: readonly (readonly [OptionName, string])[], nodes?: nu
 }
 
 function parseValue(option: OptionDescription, text: string, nodes?: number): Result<OptionValue, 'usage'> {
-  if (option.kind === 'number' && countsMembers(option)) return parseInteger(text, 1, nodes ?? option.max, `possible number of members for --${option.notation}`)
+  if (option.kind === 'number' && countsMembers(option))
+    return parseInteger(text, 1, nodes ?? option.max, `possible number of members for --${option.notation}`)
   if (option.kind === 'number') return parseInteger(text, option.min, option.max, `number of ${option.unit}`)
   const names = text.trim() === '' ? [] : text.split(',').map((name) => name.trim())
-  const value = option.kind === 'members' ? names : option.kind === 'switch' ? ({ on: true, off: false }[text] ?? text) : text
+  const value =
+    option.kind === 'members' ? names : option.kind === 'switch' ? ({ on: true, off: false }[text] ?? text) : text
   const parsed = v.safeParse(optionSchema(option), value)
   if (parsed.success) return ok(parsed.output)
-  const hint = option.kind === 'members' ? `Give up to ${String(option.max)} names of members, each once, the first choice first: n2,n1.` : `Give ${valuesOf(option)}.`
+  const hint =
+    option.kind === 'members'
+      ? `Give up to ${String(option.max)} names of members, each once, the first choice first: n2,n1.`
+      : `Give ${valuesOf(option)}.`
   return fail('usage', `${text} is no value for ${option.notation}.`, hint)
 }

@@ -1,7 +1,23 @@
 /** The documented JSON of `observe` (docs/json.md). A change that breaks a reader raises JSON_VERSION. */
 import { toPublicJson } from '../../core/base'
-import { clientAddressOf, isUnknown, type Claim, type ClusterMoment, type Fence, type GroupObservation, type Measured, type NodeObservation } from '../../core/observation'
-import type { ClusterDerivation, ConfigurationDerivation, GroupDerivation, HealthIssue, QuorumMargin, StoreDerivation } from '../../core/observe'
+import {
+  clientAddressOf,
+  isUnknown,
+  type Claim,
+  type ClusterMoment,
+  type Fence,
+  type GroupObservation,
+  type Measured,
+  type NodeObservation,
+} from '../../core/observation'
+import type {
+  ClusterDerivation,
+  ConfigurationDerivation,
+  GroupDerivation,
+  HealthIssue,
+  QuorumMargin,
+  StoreDerivation,
+} from '../../core/observe'
 import { inWords } from '../console/words'
 
 export const JSON_VERSION = 1
@@ -16,36 +32,132 @@ export interface ClusterIdentity {
   readonly isManaged?: boolean
 }
 
-const claimed = <Value>(claim: Claim<Value>): Measured<Value> => ('value' in claim ? claim.value : { unknown: claim.unknown })
-const measured = <Value, Shown>(value: Measured<Value>, show: (value: Value) => Shown): Measured<Shown> => (isUnknown(value) ? value : show(value))
+const claimed = <Value>(claim: Claim<Value>): Measured<Value> =>
+  'value' in claim ? claim.value : { unknown: claim.unknown }
+const measured = <Value, Shown>(value: Measured<Value>, show: (value: Value) => Shown): Measured<Shown> =>
+  isUnknown(value) ? value : show(value)
 
 const publicFence = ({ kind, value, label }: Fence) => ({ kind, value, ...(label === undefined ? {} : { label }) })
 
 function publicGroup(group: GroupObservation) {
-  const { groupId, role, leaderId, fence, members, log, peers, refill, rule = 'majority', route, purpose, store, kind, failover, waitsFor, writesRefused, writesInDoubt, ineligible, sources } = group
+  const {
+    groupId,
+    role,
+    leaderId,
+    fence,
+    members,
+    log,
+    peers,
+    refill,
+    rule = 'majority',
+    route,
+    purpose,
+    store,
+    kind,
+    failover,
+    waitsFor,
+    writesRefused,
+    writesInDoubt,
+    ineligible,
+    sources,
+  } = group
   return {
-    id: groupId, rule, role, leaderId,
+    id: groupId,
+    rule,
+    role,
+    leaderId,
     fence: measured(fence, publicFence),
-    members: measured(members, (list) => list.map(({ id, name, address, voter, witness, half }) => ({ id, name, address, voter, ...(witness === true ? { witness } : {}), ...(half === undefined ? {} : { half }) }))),
-    log: { firstAvailable: log.firstAvailable, last: log.last, persisted: log.persisted, committed: log.committed, applied: log.applied },
-    peers: peers.map(({ id, name, stage, position, lag, flow, stages, sync, isSubscriber, isArchiver }) => ({ id, ...(name === undefined ? {} : { name }), stage, position, lag, flow, ...(stages && { stages }), ...(sync && { sync }), ...(isSubscriber && { isSubscriber }), ...(isArchiver && { isArchiver }) })),
+    members: measured(members, (list) =>
+      list.map(({ id, name, address, voter, witness, half }) => ({
+        id,
+        name,
+        address,
+        voter,
+        ...(witness === true ? { witness } : {}),
+        ...(half === undefined ? {} : { half }),
+      })),
+    ),
+    log: {
+      firstAvailable: log.firstAvailable,
+      last: log.last,
+      persisted: log.persisted,
+      committed: log.committed,
+      applied: log.applied,
+    },
+    peers: peers.map(({ id, name, stage, position, lag, flow, stages, sync, isSubscriber, isArchiver }) => ({
+      id,
+      ...(name === undefined ? {} : { name }),
+      stage,
+      position,
+      lag,
+      flow,
+      ...(stages && { stages }),
+      ...(sync && { sync }),
+      ...(isSubscriber && { isSubscriber }),
+      ...(isArchiver && { isArchiver }),
+    })),
     ...(group.slots && { slots: group.slots }),
-    ...(refill === undefined ? {} : { refill }), ...(group.followsUnnamed && { followsUnnamed: true }),
-    ...(route && { route }), ...(purpose && { purpose }), ...(store && { store }), ...(kind && { kind }), ...(group.needed !== undefined && { needed: group.needed }), ...(failover && { failover }), ...(waitsFor && { waitsFor }),
-    ...(writesRefused && { writesRefused }), ...(writesInDoubt && { writesInDoubt }), ...(ineligible && { ineligible }), ...(sources && { sources }),
+    ...(refill === undefined ? {} : { refill }),
+    ...(group.followsUnnamed && { followsUnnamed: true }),
+    ...(route && { route }),
+    ...(purpose && { purpose }),
+    ...(store && { store }),
+    ...(kind && { kind }),
+    ...(group.needed !== undefined && { needed: group.needed }),
+    ...(failover && { failover }),
+    ...(waitsFor && { waitsFor }),
+    ...(writesRefused && { writesRefused }),
+    ...(writesInDoubt && { writesInDoubt }),
+    ...(ineligible && { ineligible }),
+    ...(sources && { sources }),
   }
 }
 
 function publicNode(observation: NodeObservation, cluster: ClusterIdentity) {
-  const { nodeId, name, source, reachability, reason, atMs, rttMs, version, groups, links, alarms, storage, vitals = {}, metrics = {}, extras, canary } = observation
+  const {
+    nodeId,
+    name,
+    source,
+    reachability,
+    reason,
+    atMs,
+    rttMs,
+    version,
+    groups,
+    links,
+    alarms,
+    storage,
+    vitals = {},
+    metrics = {},
+    extras,
+    canary,
+  } = observation
   return {
-    id: nodeId, name, endpoint: source.endpoint, clientAddress: clientAddressOf(observation, cluster) ?? null, path: source.path, reachability, reason: reason ?? null, atMs, rttMs, version,
+    id: nodeId,
+    name,
+    endpoint: source.endpoint,
+    clientAddress: clientAddressOf(observation, cluster) ?? null,
+    path: source.path,
+    reachability,
+    reason: reason ?? null,
+    atMs,
+    rttMs,
+    version,
     groups: groups.map(publicGroup),
-    links: links.map(({ peerId, connected, rttMs: linkRttMs, bytesPerSecond, messagesPerSecond, silentForMs }) =>
-      ({ peerId, connected, rttMs: linkRttMs, bytesPerSecond, messagesPerSecond, silentForMs })),
+    links: links.map(({ peerId, connected, rttMs: linkRttMs, bytesPerSecond, messagesPerSecond, silentForMs }) => ({
+      peerId,
+      connected,
+      rttMs: linkRttMs,
+      bytesPerSecond,
+      messagesPerSecond,
+      silentForMs,
+    })),
     alarms: alarms.map(({ code, text, about }) => ({ code, text, ...(about === undefined ? {} : { about }) })),
     storage: { usedBytes: storage.usedBytes, inUseBytes: storage.inUseBytes, quotaBytes: storage.quotaBytes },
-    vitals, metrics, extras, ...(canary && { canary }),
+    vitals,
+    metrics,
+    extras,
+    ...(canary && { canary }),
   }
 }
 
@@ -53,19 +165,64 @@ function publicIssue(issue: HealthIssue) {
   const { code, severity, nodeId, peerId, nodeIds, by, sentence, cause, advice, measure } = issue
   const { parameters } = sentence
   return {
-    code, severity, nodeId: nodeId ?? null, peerId: peerId ?? null, nodeIds: nodeIds ?? (nodeId === undefined ? [] : [nodeId]), by, text: inWords(sentence),
-    cause: inWords({ key: cause, parameters }), advice: inWords({ key: advice, parameters }), measure: measure ?? null, ...(issue.groups && { groups: issue.groups }),
+    code,
+    severity,
+    nodeId: nodeId ?? null,
+    peerId: peerId ?? null,
+    nodeIds: nodeIds ?? (nodeId === undefined ? [] : [nodeId]),
+    by,
+    text: inWords(sentence),
+    cause: inWords({ key: cause, parameters }),
+    advice: inWords({ key: advice, parameters }),
+    measure: measure ?? null,
+    ...(issue.groups && { groups: issue.groups }),
   }
 }
 
-const publicMargin = ({ voters, answering, agreeing, faulty, needed, canLose, critical }: QuorumMargin) => ({ voters, answering, agreeing, faulty, needed, canLose, critical })
+const publicMargin = ({ voters, answering, agreeing, faulty, needed, canLose, critical }: QuorumMargin) => ({
+  voters,
+  answering,
+  agreeing,
+  faulty,
+  needed,
+  canLose,
+  critical,
+})
 
-const publicConfiguration = ({ route, members, outside, witnesses, limitedBy, group }: ConfigurationDerivation) =>
-  ({ route, members, outside, witnesses, limitedBy, group: group && { leaderId: group.leaderId, members: group.nodes.map(({ id }) => id), quorumMargin: publicMargin(group.margin) } })
+const publicConfiguration = ({ route, members, outside, witnesses, limitedBy, group }: ConfigurationDerivation) => ({
+  route,
+  members,
+  outside,
+  witnesses,
+  limitedBy,
+  group: group && {
+    leaderId: group.leaderId,
+    members: group.nodes.map(({ id }) => id),
+    quorumMargin: publicMargin(group.margin),
+  },
+})
 
-const publicStore = ({ read, write, pairs, onOneDisk, conflicts, heldUp }: StoreDerivation) => ({ read, write, pairs, onOneDisk, conflicts, heldUp })
+const publicStore = ({ read, write, pairs, onOneDisk, conflicts, heldUp }: StoreDerivation) => ({
+  read,
+  write,
+  pairs,
+  onOneDisk,
+  conflicts,
+  heldUp,
+})
 
-function publicWords({ state, writes, sentence, leader, fence, margin, disagreements, lag, configuration, store }: Omit<GroupDerivation, 'state' | 'groupId' | 'matrix' | 'positions'> & Pick<ClusterDerivation, 'state'>) {
+function publicWords({
+  state,
+  writes,
+  sentence,
+  leader,
+  fence,
+  margin,
+  disagreements,
+  lag,
+  configuration,
+  store,
+}: Omit<GroupDerivation, 'state' | 'groupId' | 'matrix' | 'positions'> & Pick<ClusterDerivation, 'state'>) {
   return {
     state,
     writes,
@@ -73,21 +230,67 @@ function publicWords({ state, writes, sentence, leader, fence, margin, disagreem
     leaderId: claimed(leader),
     fence: measured(claimed(fence), publicFence),
     quorumMargin: publicMargin(margin),
-    ...(configuration && { configuration: publicConfiguration(configuration) }), ...(store && { store: publicStore(store) }),
-    disagreements: disagreements.map(({ about, views }) => ({ about, views: views.map(({ value, nodeIds }) => ({ value, nodeIds })) })),
-    lag: lag.map(({ nodeId, name, by, stage, entries, bytes, seconds, silentForMs, trendPerSecond, etaSeconds, behind, sync }) =>
-      ({ nodeId, name, by, stage, entries, bytes, seconds, silentForMs, trendPerSecond, etaSeconds, ...(behind && { behind }), ...(sync && { sync }) })),
+    ...(configuration && { configuration: publicConfiguration(configuration) }),
+    ...(store && { store: publicStore(store) }),
+    disagreements: disagreements.map(({ about, views }) => ({
+      about,
+      views: views.map(({ value, nodeIds }) => ({ value, nodeIds })),
+    })),
+    lag: lag.map(
+      ({
+        nodeId,
+        name,
+        by,
+        stage,
+        entries,
+        bytes,
+        seconds,
+        silentForMs,
+        trendPerSecond,
+        etaSeconds,
+        behind,
+        sync,
+      }) => ({
+        nodeId,
+        name,
+        by,
+        stage,
+        entries,
+        bytes,
+        seconds,
+        silentForMs,
+        trendPerSecond,
+        etaSeconds,
+        ...(behind && { behind }),
+        ...(sync && { sync }),
+      }),
+    ),
   }
 }
 
 function publicSummary(derivation: ClusterDerivation) {
   const { groupId, totals = { total: derivation.groups.length } } = derivation
-  const groups = derivation.groups.map((group) => ({ id: group.groupId, kind: group.kind, ...publicWords(group), need: group.need }))
-  return { ...publicWords(derivation), need: derivation.need, issues: derivation.issues.map(publicIssue), ...(groups.length === 0 ? {} : { groupId, groupsTotal: totals.total, groups }) }
+  const groups = derivation.groups.map((group) => ({
+    id: group.groupId,
+    kind: group.kind,
+    ...publicWords(group),
+    need: group.need,
+  }))
+  return {
+    ...publicWords(derivation),
+    need: derivation.need,
+    issues: derivation.issues.map(publicIssue),
+    ...(groups.length === 0 ? {} : { groupId, groupsTotal: totals.total, groups }),
+  }
 }
 
 /** 64-bit numbers as decimal strings, unknown as {"unknown": why}. */
-export function observationJson(cluster: ClusterIdentity, moment: ClusterMoment, derivation: ClusterDerivation, indent = 2): string {
+export function observationJson(
+  cluster: ClusterIdentity,
+  moment: ClusterMoment,
+  derivation: ClusterDerivation,
+  indent = 2,
+): string {
   const dependency = moment.observations.find((each) => each.dependency)?.dependency
   const told = {
     version: JSON_VERSION,
@@ -96,7 +299,11 @@ export function observationJson(cluster: ClusterIdentity, moment: ClusterMoment,
     cluster: { id: cluster.id, name: cluster.name, engine: cluster.engine },
     expected: moment.expected.map(({ id, name, endpoint, voter }) => ({ id, name, endpoint, voter })),
     nodes: moment.observations.map((each) => publicNode(each, cluster)),
-    summary: { ...publicSummary(derivation), ...(derivation.isReadOnly && { isReadOnly: true }), ...(dependency && { dependsOn: dependency }) },
+    summary: {
+      ...publicSummary(derivation),
+      ...(derivation.isReadOnly && { isReadOnly: true }),
+      ...(dependency && { dependsOn: dependency }),
+    },
   }
   return toPublicJson(told, indent)
 }

@@ -2,7 +2,8 @@
 import { fail, ok, type Result } from '../../core/base'
 
 type Parsed = Result<number, 'usage'>
-const wrong = (what: string, text: string, example: string): Parsed => fail('usage', `${text} is no ${what}.`, `For example: ${example}`)
+const wrong = (what: string, text: string, example: string): Parsed =>
+  fail('usage', `${text} is no ${what}.`, `For example: ${example}`)
 
 /** "150", "150ms", "2s". */
 export function parseMilliseconds(text: string): Parsed {
@@ -11,12 +12,22 @@ export function parseMilliseconds(text: string): Parsed {
   return ok(Number(match[1]) * (match[2] === 's' ? 1000 : 1))
 }
 
-const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 }
+const UNIT_MS: Readonly<Record<string, number>> = {
+  ms: 1,
+  s: 1_000,
+  m: 60_000,
+  min: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+  w: 604_800_000,
+}
 const SPAN_PART = /(\d{1,9}(?:\.\d+)?)(ms|min|[smhdw])/gy
 
 /** "90s", "30m", "1h30m", "7d", in milliseconds. */
 export function parseSpan(text: string): Parsed {
-  const ms = Math.round([...text.matchAll(SPAN_PART)].reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit] ?? 0), 0))
+  const ms = Math.round(
+    [...text.matchAll(SPAN_PART)].reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit] ?? 0), 0),
+  )
   return ms > 0 && text.replace(SPAN_PART, '') === '' ? ok(ms) : wrong('span of time', text, '30m, 2h or 7d')
 }
 
@@ -52,10 +63,17 @@ export function parseInteger(text: string, low: number, high: number, what: stri
 
 /** "n1,n2/n3": groups by slashes, members by commas. A node named in no group is alone. */
 export function parseGroups(text: string): Result<string[][], 'usage'> {
-  const groups = text.split('/').map((group) => group.split(',').map((each) => each.trim()).filter((each) => each !== ''))
+  const groups = text.split('/').map((group) =>
+    group
+      .split(',')
+      .map((each) => each.trim())
+      .filter((each) => each !== ''),
+  )
   const all = groups.flat()
-  if (groups.some((group) => group.length === 0)) return fail('usage', `${text} has an empty group.`, 'For example: n1,n2/n3')
+  if (groups.some((group) => group.length === 0))
+    return fail('usage', `${text} has an empty group.`, 'For example: n1,n2/n3')
   const twice = all.find((each, i) => all.indexOf(each) !== i)
-  if (twice !== undefined) return fail('usage', `${twice} is in two groups.`, 'A node is in one group only, for example: n1,n2/n3')
+  if (twice !== undefined)
+    return fail('usage', `${twice} is in two groups.`, 'A node is in one group only, for example: n1,n2/n3')
   return ok(groups)
 }

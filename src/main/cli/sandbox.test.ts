@@ -8,5 +8,10 @@ test.each([
   ['raft', 'a b c a b c a', []],
   ['pbft', 'a b c a b c a', ['Warning: losing a stops writes: it runs 3 of 7 voters.']],
 ] as const)('%s with voters on %s, and a learner: %j', (protocol, hosts, warnings) => {
-  expect(crowdedHosts(protocol, [...hosts.split(' ').map((host) => ({ host, member: 'voter' as const })), { host: 'a', member: 'learner' }])).toEqual(warnings)
+  expect(
+    crowdedHosts(protocol, [
+      ...hosts.split(' ').map((host) => ({ host, member: 'voter' as const })),
+      { host: 'a', member: 'learner' },
+    ]),
+  ).toEqual(warnings)
 })

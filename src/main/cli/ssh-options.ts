@@ -9,10 +9,19 @@ export interface GivenSshOptions {
   readonly nodeFile?: string | undefined
 }
 
-export const sshConfigOption = (): Option => new Option('--ssh-config <file>', 'use this SSH configuration in place of your own, as `ssh -F` does; a cluster remembers it')
-export const acceptNewOption = (): Option => new Option('--accept-new', 'trust hosts that were never seen from now on; a changed key is refused all the same')
+export const sshConfigOption = (): Option =>
+  new Option(
+    '--ssh-config <file>',
+    'use this SSH configuration in place of your own, as `ssh -F` does; a cluster remembers it',
+  )
+export const acceptNewOption = (): Option =>
+  new Option('--accept-new', 'trust hosts that were never seen from now on; a changed key is refused all the same')
 
-export const allowCommandsOption = (): Option => new Option('--allow-commands', 'let your SSH configuration run its commands on this computer (ProxyCommand, Match exec …); else they are only shown')
+export const allowCommandsOption = (): Option =>
+  new Option(
+    '--allow-commands',
+    'let your SSH configuration run its commands on this computer (ProxyCommand, Match exec …); else they are only shown',
+  )
 
 export const jsonOption = (): Option => new Option('--json', 'print JSON as described in docs/json.md')
 
@@ -22,11 +31,26 @@ export interface CommonOptions extends GivenSshOptions {
 }
 
 export const withCommonOptions = (command: Command): Command =>
-  command.addOption(jsonOption()).addOption(sshConfigOption()).addOption(acceptNewOption()).addOption(allowCommandsOption())
-    .option('--node-file <file>', 'send this Node (the program or its archive) to hosts without one, and fetch none; remembered until you give ""', (file) => file && path.resolve(file))
+  command
+    .addOption(jsonOption())
+    .addOption(sshConfigOption())
+    .addOption(acceptNewOption())
+    .addOption(allowCommandsOption())
+    .option(
+      '--node-file <file>',
+      'send this Node (the program or its archive) to hosts without one, and fetch none; remembered until you give ""',
+      (file) => file && path.resolve(file),
+    )
 
-export const sshOptions = ({ sshConfig, acceptNew, allowCommands }: GivenSshOptions): { readonly sshConfig?: string; readonly acceptNew?: true; readonly allowCommands?: true } =>
-  ({ ...(sshConfig !== undefined && { sshConfig: path.resolve(sshConfig) }), ...(acceptNew === true && { acceptNew }), ...(allowCommands === true && { allowCommands }) })
+export const sshOptions = ({
+  sshConfig,
+  acceptNew,
+  allowCommands,
+}: GivenSshOptions): { readonly sshConfig?: string; readonly acceptNew?: true; readonly allowCommands?: true } => ({
+  ...(sshConfig !== undefined && { sshConfig: path.resolve(sshConfig) }),
+  ...(acceptNew === true && { acceptNew }),
+  ...(allowCommands === true && { allowCommands }),
+})
 
 /** `db1`, or `db1=10.0.0.5`. */
 export function hostOf(text: string): { readonly name: string; readonly address?: string } {

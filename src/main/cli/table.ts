@@ -1,7 +1,25 @@
 /** One round of observations for a person at a terminal. */
 import type { EngineMetric } from '../../contract/engines'
-import { isUnknown, positionLabel, type ClusterMoment, type Measured, type NodeObservation, type Position } from '../../core/observation'
-import { bytesInWords, countInWords, durationInWords, soleLeaderOf, type ClusterDerivation, type ConfigurationDerivation, type HealthIssue, type PairLag, type StoreDerivation, type TopologyNode } from '../../core/observe'
+import {
+  isUnknown,
+  positionLabel,
+  type ClusterMoment,
+  type Measured,
+  type NodeObservation,
+  type Position,
+} from '../../core/observation'
+import {
+  bytesInWords,
+  countInWords,
+  durationInWords,
+  soleLeaderOf,
+  type ClusterDerivation,
+  type ConfigurationDerivation,
+  type HealthIssue,
+  type PairLag,
+  type StoreDerivation,
+  type TopologyNode,
+} from '../../core/observe'
 import { ENGINES } from '../console/engines'
 import { inWords } from '../console/words'
 import { printable } from './outcome'
@@ -9,7 +27,8 @@ import type { ClusterIdentity } from './public-json'
 
 /** How an unknown quantity is typeset everywhere. */
 const UNKNOWN = '?'
-const show = <Value>(value: Measured<Value>, text: (value: Value) => string): string => (isUnknown(value) ? UNKNOWN : text(value))
+const show = <Value>(value: Measured<Value>, text: (value: Value) => string): string =>
+  isUnknown(value) ? UNKNOWN : text(value)
 const position = (place: Measured<Position>): string => show(place, positionLabel)
 export const size = (bytes: Measured<bigint>): string => show(bytes, (count) => bytesInWords(Number(count)))
 
@@ -22,26 +41,69 @@ export const columns = (rows: readonly (readonly string[])[]): string => columnL
 function columnLines(rows: readonly (readonly string[])[]): string[] {
   const widths: number[] = []
   for (const row of rows) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, [...cell].length)
-  return rows.map((row) => row.map((cell, i) => (i === row.length - 1 ? cell : cell.padEnd(widths[i] ?? 0))).join('  ').trimEnd())
+  return rows.map((row) =>
+    row
+      .map((cell, i) => (i === row.length - 1 ? cell : cell.padEnd(widths[i] ?? 0)))
+      .join('  ')
+      .trimEnd(),
+  )
 }
 
-const HEADINGS = ['NODE', 'ENDPOINT', 'ANSWER', 'RTT', 'ROLE', 'LEADER', 'EPOCH', 'COMMITTED', 'APPLIED', 'STORAGE', 'VERSION']
+const HEADINGS = [
+  'NODE',
+  'ENDPOINT',
+  'ANSWER',
+  'RTT',
+  'ROLE',
+  'LEADER',
+  'EPOCH',
+  'COMMITTED',
+  'APPLIED',
+  'STORAGE',
+  'VERSION',
+]
 
 /** A standby knows how far its log reaches, and not what is committed. */
 const headingsOf = (observations: readonly NodeObservation[]): string[] =>
-  HEADINGS.map((heading) => (heading === 'COMMITTED' && observations.some(({ groups }) => groups[0]?.rule === 'primary') ? 'WRITTEN' : heading))
+  HEADINGS.map((heading) =>
+    heading === 'COMMITTED' && observations.some(({ groups }) => groups[0]?.rule === 'primary') ? 'WRITTEN' : heading,
+  )
 
-function rowOf(observation: NodeObservation, node: TopologyNode | undefined, nameOf: (id: string) => string): readonly string[] {
+function rowOf(
+  observation: NodeObservation,
+  node: TopologyNode | undefined,
+  nameOf: (id: string) => string,
+): readonly string[] {
   const group = observation.groups[0]
   const { reachability, rttMs, name, source, storage, version } = observation
-  if (reachability !== 'ok' || group === undefined) return [name, source.endpoint, reachability, ...HEADINGS.slice(3).map(() => UNKNOWN)]
-  const role = group.refill !== undefined ? 'refilling' : node?.role === 'witness' ? node.role : (node?.place ?? show(group.role, String))
+  if (reachability !== 'ok' || group === undefined)
+    return [name, source.endpoint, reachability, ...HEADINGS.slice(3).map(() => UNKNOWN)]
+  const role =
+    group.refill !== undefined
+      ? 'refilling'
+      : node?.role === 'witness'
+        ? node.role
+        : (node?.place ?? show(group.role, String))
   const ofLog = [
-    show(group.leaderId, (id) => (id === null ? 'none' : nameOf(id))), show(group.fence, ({ kind, value, label }) => `${inWords({ key: `fence.${kind}`, parameters: {} })} ${label ?? value.toString()}`),
-    position(group.rule === 'primary' ? group.log.last : group.log.committed), position(group.log.applied),
+    show(group.leaderId, (id) => (id === null ? 'none' : nameOf(id))),
+    show(
+      group.fence,
+      ({ kind, value, label }) => `${inWords({ key: `fence.${kind}`, parameters: {} })} ${label ?? value.toString()}`,
+    ),
+    position(group.rule === 'primary' ? group.log.last : group.log.committed),
+    position(group.log.applied),
   ]
   const hasLog = group.store === undefined && group.purpose === undefined
-  return [name, source.endpoint, reachability, show(rttMs, (ms) => `${ms.toFixed(1)} ms`), role, ...ofLog.map((cell) => (hasLog ? cell : '-')), size(storage.usedBytes), show(version, String)]
+  return [
+    name,
+    source.endpoint,
+    reachability,
+    show(rttMs, (ms) => `${ms.toFixed(1)} ms`),
+    role,
+    ...ofLog.map((cell) => (hasLog ? cell : '-')),
+    size(storage.usedBytes),
+    show(version, String),
+  ]
 }
 
 /** The table tells of this many groups; `--json` and `--group` tell of more. */
@@ -49,55 +111,135 @@ const GROUP_LINES_MAX = 10
 
 function groupLines({ groups, totals }: ClusterDerivation, nameOf: (id: string) => string): string[] {
   if (totals === undefined) return []
-  const rows = groups.slice(0, GROUP_LINES_MAX).map(({ groupId, kind, state, leader, margin, ailment }) =>
-    [groupId, kind, state, 'value' in leader ? nameOf(leader.value ?? 'none') : UNKNOWN, margin.canLose === null ? UNKNOWN : String(Math.max(0, margin.canLose)), ailment === null ? '' : inWords(ailment)])
+  const rows = groups
+    .slice(0, GROUP_LINES_MAX)
+    .map(({ groupId, kind, state, leader, margin, ailment }) => [
+      groupId,
+      kind,
+      state,
+      'value' in leader ? nameOf(leader.value ?? 'none') : UNKNOWN,
+      margin.canLose === null ? UNKNOWN : String(Math.max(0, margin.canLose)),
+      ailment === null ? '' : inWords(ailment),
+    ])
   const more = totals.total - rows.length
-  return [...columnLines([['GROUP', 'KIND', 'STATE', 'LEADER', 'CAN LOSE', 'WHAT IS WRONG'], ...rows]), ...(more > 0 ? [`… and ${countInWords(more)} more, none worse. --group NAME tells of one.`] : []), '']
+  return [
+    ...columnLines([['GROUP', 'KIND', 'STATE', 'LEADER', 'CAN LOSE', 'WHAT IS WRONG'], ...rows]),
+    ...(more > 0 ? [`… and ${countInWords(more)} more, none worse. --group NAME tells of one.`] : []),
+    '',
+  ]
 }
 
 /** A member of several groups has no single leader, epoch or position. */
-function memberTable(observations: readonly NodeObservation[], { totals, topology }: ClusterDerivation, nameOf: (id: string) => string): string[] {
-  if (totals?.members.some(({ groups }) => groups > 1) !== true) return columnLines([headingsOf(observations), ...observations.map((each) => rowOf(each, topology.nodes.find(({ id }) => id === each.nodeId), nameOf))])
-  return columnLines([['NODE', 'ENDPOINT', 'ANSWER', 'RTT', 'GROUPS', 'LEADS', 'NEEDED BY', 'STORAGE', 'VERSION'], ...observations.map(({ nodeId, name, source, reachability, rttMs, storage, version }) => {
-    const { groups = 0, leads = 0, neededBy = 0 } = totals.members.find((each) => each.nodeId === nodeId) ?? {}
-    return [name, source.endpoint, reachability, show(rttMs, (ms) => `${ms.toFixed(1)} ms`), ...[groups, leads, neededBy].map(countInWords), size(storage.usedBytes), show(version, String)]
-  })])
+function memberTable(
+  observations: readonly NodeObservation[],
+  { totals, topology }: ClusterDerivation,
+  nameOf: (id: string) => string,
+): string[] {
+  if (totals?.members.some(({ groups }) => groups > 1) !== true)
+    return columnLines([
+      headingsOf(observations),
+      ...observations.map((each) =>
+        rowOf(
+          each,
+          topology.nodes.find(({ id }) => id === each.nodeId),
+          nameOf,
+        ),
+      ),
+    ])
+  return columnLines([
+    ['NODE', 'ENDPOINT', 'ANSWER', 'RTT', 'GROUPS', 'LEADS', 'NEEDED BY', 'STORAGE', 'VERSION'],
+    ...observations.map(({ nodeId, name, source, reachability, rttMs, storage, version }) => {
+      const { groups = 0, leads = 0, neededBy = 0 } = totals.members.find((each) => each.nodeId === nodeId) ?? {}
+      return [
+        name,
+        source.endpoint,
+        reachability,
+        show(rttMs, (ms) => `${ms.toFixed(1)} ms`),
+        ...[groups, leads, neededBy].map(countInWords),
+        size(storage.usedBytes),
+        show(version, String),
+      ]
+    }),
+  ])
 }
 
-function configurationLines({ route, members, outside, group }: ConfigurationDerivation, nameOf: (id: string) => string): string[] {
+function configurationLines(
+  { route, members, outside, group }: ConfigurationDerivation,
+  nameOf: (id: string) => string,
+): string[] {
   const [first, ...others] = members.map(nameOf)
   return [
     `  ${[first, others.join(route === 'line' ? ' -> ' : ', ')].filter(Boolean).join(' -> ')}`,
     ...(outside.length > 0 ? [`  left out: ${outside.map(nameOf).join(', ')}`] : []),
-    ...(group === null ? [] : [`  decided by ${group.margin.needed} of ${group.nodes.map(({ name }) => name).join(', ')}; ${group.leaderId === null ? 'nobody' : nameOf(group.leaderId)} leads that group`]),
+    ...(group === null
+      ? []
+      : [
+          `  decided by ${group.margin.needed} of ${group.nodes.map(({ name }) => name).join(', ')}; ${group.leaderId === null ? 'nobody' : nameOf(group.leaderId)} leads that group`,
+        ]),
   ]
 }
 
 function storeLines({ pairs, onOneDisk, heldUp }: StoreDerivation, nameOf: (id: string) => string): string[] {
   const lacking = ({ entries, silentForMs, isHeard }: PairLag): string =>
-    (isHeard ? show(entries, String) : show(silentForMs, (ms) => `not heard for ${durationInWords(ms)}`))
+    isHeard ? show(entries, String) : show(silentForMs, (ms) => `not heard for ${durationInWords(ms)}`)
   const ids = onOneDisk.map(({ nodeId }) => nodeId)
-  const rows = onOneDisk.map(({ nodeId, updates }) => ['', nameOf(nodeId), ...ids.map((id) => pairs.filter(({ from, to }) => from === nodeId && to === id).map(lacking)[0] ?? '-'), show(updates, String)])
+  const rows = onOneDisk.map(({ nodeId, updates }) => [
+    '',
+    nameOf(nodeId),
+    ...ids.map((id) => pairs.filter(({ from, to }) => from === nodeId && to === id).map(lacking)[0] ?? '-'),
+    show(updates, String),
+  ])
   return [
     ...columnLines([['', 'WRITTEN AT', ...ids.map((id) => `${nameOf(id)} LACKS`), 'ON ONE DISK ONLY'], ...rows]),
-    ...(heldUp === null ? [] : [`  Updates that cannot be forgotten without a word of ${heldUp.by.map(nameOf).join(', ')}: ${heldUp.updates}`]),
+    ...(heldUp === null
+      ? []
+      : [
+          `  Updates that cannot be forgotten without a word of ${heldUp.by.map(nameOf).join(', ')}: ${heldUp.updates}`,
+        ]),
   ]
 }
 
-const SYNC_WORDS = { sync: 'each commit waits for it', quorum: 'one of those that may confirm a commit', potential: 'steps in if a synchronous one fails', async: 'no commit waits for it' } as const
+const SYNC_WORDS = {
+  sync: 'each commit waits for it',
+  quorum: 'one of those that may confirm a commit',
+  potential: 'steps in if a synchronous one fails',
+  async: 'no commit waits for it',
+} as const
 
 function slotLines({ observations }: ClusterMoment): string[] {
-  const rows = observations.flatMap(({ name: member, groups }) => groups.flatMap(({ slots = [] }) => slots.map(({ name, kind, isActive, keptBytes, state }) =>
-    ['', name, member, kind, isActive ? 'yes' : 'no', state === 'lost' ? state : `${size(keptBytes)}${state === 'at-risk' ? ', at risk' : ''}`])))
-  return rows.length === 0 ? [] : ['', 'Slots', ...columnLines([['', 'SLOT', 'ON', 'KIND', 'IN USE', 'KEEPS'], ...rows])]
+  const rows = observations.flatMap(({ name: member, groups }) =>
+    groups.flatMap(({ slots = [] }) =>
+      slots.map(({ name, kind, isActive, keptBytes, state }) => [
+        '',
+        name,
+        member,
+        kind,
+        isActive ? 'yes' : 'no',
+        state === 'lost' ? state : `${size(keptBytes)}${state === 'at-risk' ? ', at risk' : ''}`,
+      ]),
+    ),
+  )
+  return rows.length === 0
+    ? []
+    : ['', 'Slots', ...columnLines([['', 'SLOT', 'ON', 'KIND', 'IN USE', 'KEEPS'], ...rows])]
 }
 
-function lagLines(derivation: ClusterDerivation, nameOf: (id: string) => string, answering: ReadonlySet<string>): string[] {
+function lagLines(
+  derivation: ClusterDerivation,
+  nameOf: (id: string) => string,
+  answering: ReadonlySet<string>,
+): string[] {
   return derivation.lag.map((lag) => {
     // What its leader heard last is old.
-    if (!answering.has(lag.nodeId) && derivation.topology.nodes.some(({ id }) => id === lag.nodeId)) return `  ${lag.name}: does not answer, so how far behind it is is not known`
-    const distance = isUnknown(lag.entries) ? size(lag.bytes) : `${lag.entries.toString()} ${lag.entries === 1n ? 'entry' : 'entries'}`
-    const time = isUnknown(lag.entries) && lag.bytes !== 0n && !isUnknown(lag.seconds) && lag.seconds > 0 ? ` and ${durationInWords(lag.seconds * 1_000)}` : ''
+    if (!answering.has(lag.nodeId) && derivation.topology.nodes.some(({ id }) => id === lag.nodeId))
+      return `  ${lag.name}: does not answer, so how far behind it is is not known`
+    const distance = isUnknown(lag.entries)
+      ? size(lag.bytes)
+      : `${lag.entries.toString()} ${lag.entries === 1n ? 'entry' : 'entries'}`
+    const time =
+      isUnknown(lag.entries) && lag.bytes !== 0n && !isUnknown(lag.seconds) && lag.seconds > 0
+        ? ` and ${durationInWords(lag.seconds * 1_000)}`
+        : ''
     return `  ${lag.name}: ${distance === UNKNOWN ? 'lag not known' : `${distance}${time} behind`} (${lag.stage}, as told by ${nameOf(lag.by)})${lag.sync === undefined ? '' : `; ${SYNC_WORDS[lag.sync]}`}`
   })
 }
@@ -105,52 +247,109 @@ function lagLines(derivation: ClusterDerivation, nameOf: (id: string) => string,
 /** Who holds the lock of a primary, by the word of each member that reads it. */
 function lockLines(observations: readonly NodeObservation[]): string[] {
   const holders = new Set(observations.flatMap(({ extras }) => extras['lockHolder'] ?? []))
-  return [...holders].map((holder) => `  ${String(holder)} holds it (as told by ${observations.flatMap(({ name, extras }) => (extras['lockHolder'] === holder ? [name] : [])).join(', ')})`)
+  return [...holders].map(
+    (holder) =>
+      `  ${String(holder)} holds it (as told by ${observations.flatMap(({ name, extras }) => (extras['lockHolder'] === holder ? [name] : [])).join(', ')})`,
+  )
 }
 
-const METRICS = new Map(ENGINES.flatMap(({ metrics = [] }) => metrics.flatMap((each) => (typeof each === 'string' ? [] : [[each.name, each] as const]))))
+const METRICS = new Map(
+  ENGINES.flatMap(({ metrics = [] }) =>
+    metrics.flatMap((each) => (typeof each === 'string' ? [] : [[each.name, each] as const])),
+  ),
+)
 /** With more members the table of metrics would be too wide; `--json` has them. */
 const METRIC_COLUMNS_MAX = 7
 
 const IN_UNIT: Readonly<Record<EngineMetric['unit'], (value: number) => string>> = {
-  count: (value) => countInWords(Math.round(value)), rate: (value) => `${value}/s`, bytes: bytesInWords, 'bytes-per-second': (value) => `${bytesInWords(value)}/s`,
-  ms: durationInWords, share: (value) => `${Math.round(value * 100)} %`,
+  count: (value) => countInWords(Math.round(value)),
+  rate: (value) => `${value}/s`,
+  bytes: bytesInWords,
+  'bytes-per-second': (value) => `${bytesInWords(value)}/s`,
+  ms: durationInWords,
+  share: (value) => `${Math.round(value * 100)} %`,
 }
 
 function metricLines(observations: readonly NodeObservation[]): string[] {
   const members = observations.filter(({ metrics }) => metrics !== undefined)
-  const rows = [...METRICS.values()].filter(({ name }) => members.some(({ metrics }) => metrics?.[name] !== undefined)).map(({ name, unit, words }) =>
-    ['', words.en.title, ...members.map(({ metrics }) => (metrics?.[name] === undefined ? UNKNOWN : IN_UNIT[unit](metrics[name])))])
-  return rows.length === 0 || members.length > METRIC_COLUMNS_MAX ? [] : ['', 'Metrics', ...columnLines([['', 'METRIC', ...members.map(({ name }) => name)], ...rows])]
+  const rows = [...METRICS.values()]
+    .filter(({ name }) => members.some(({ metrics }) => metrics?.[name] !== undefined))
+    .map(({ name, unit, words }) => [
+      '',
+      words.en.title,
+      ...members.map(({ metrics }) => (metrics?.[name] === undefined ? UNKNOWN : IN_UNIT[unit](metrics[name]))),
+    ])
+  return rows.length === 0 || members.length > METRIC_COLUMNS_MAX
+    ? []
+    : ['', 'Metrics', ...columnLines([['', 'METRIC', ...members.map(({ name }) => name)], ...rows])]
 }
 
-const issueLines = ({ severity, sentence, advice }: HealthIssue): string[] =>
-  [`  ${severity}: ${inWords(sentence)}`, ...(severity === 'critical' ? [`    What to do: ${inWords({ key: advice, parameters: sentence.parameters })}`] : [])]
+const issueLines = ({ severity, sentence, advice }: HealthIssue): string[] => [
+  `  ${severity}: ${inWords(sentence)}`,
+  ...(severity === 'critical' ? [`    What to do: ${inWords({ key: advice, parameters: sentence.parameters })}`] : []),
+]
 
-export function observationTable(cluster: ClusterIdentity, moment: ClusterMoment, derivation: ClusterDerivation): string {
-  const names = new Map([...moment.expected, ...(moment.outsiders ?? []),
-    ...moment.observations.map((each) => ({ id: each.nodeId, name: each.name }))].map(({ id, name }) => [id, name]))
+export function observationTable(
+  cluster: ClusterIdentity,
+  moment: ClusterMoment,
+  derivation: ClusterDerivation,
+): string {
+  const names = new Map(
+    [
+      ...moment.expected,
+      ...(moment.outsiders ?? []),
+      ...moment.observations.map((each) => ({ id: each.nodeId, name: each.name })),
+    ].map(({ id, name }) => [id, name]),
+  )
   const nameOf = (id: string): string => names.get(id) ?? id
   const ofGroup = derivation.groupId === undefined ? '' : `, group ${derivation.groupId}`
-  const lines = [`${cluster.name} (${cluster.engine})${derivation.totals ? '' : ofGroup}`, inWords(derivation.sentence), '', ...groupLines(derivation, nameOf)]
+  const lines = [
+    `${cluster.name} (${cluster.engine})${derivation.totals ? '' : ofGroup}`,
+    inWords(derivation.sentence),
+    '',
+    ...groupLines(derivation, nameOf),
+  ]
   const byName = [...moment.observations].sort((a, b) => (a.name < b.name ? -1 : 1))
   lines.push(...memberTable(byName, derivation, nameOf))
   const silent = byName.filter((each) => each.reason !== undefined)
-  if (silent.length > 0) lines.push('', ...silent.map(({ name, reason = '' }) => (reason.startsWith(`${name} `) ? `  ${reason}` : `  ${name}: ${reason}`)))
+  if (silent.length > 0)
+    lines.push(
+      '',
+      ...silent.map(({ name, reason = '' }) =>
+        reason.startsWith(`${name} `) ? `  ${reason}` : `  ${name}: ${reason}`,
+      ),
+    )
   const leader = byName.find(({ nodeId }) => nodeId === soleLeaderOf(derivation))
-  if (leader?.clientAddress !== undefined) lines.push('', `Applications reach ${leader.name} at ${leader.clientAddress}`)
+  if (leader?.clientAddress !== undefined)
+    lines.push('', `Applications reach ${leader.name} at ${leader.clientAddress}`)
   const lock = lockLines(byName)
   if (lock.length > 0) lines.push('', 'Lock', ...lock)
   if (derivation.configuration) lines.push('', 'Who belongs', ...configurationLines(derivation.configuration, nameOf))
   if (derivation.store) lines.push('', 'Replication', ...storeLines(derivation.store, nameOf))
-  else if (derivation.lag.length > 0) lines.push('', `Replication${ofGroup}`, ...lagLines(derivation, nameOf, new Set(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [each.nodeId] : [])))))
+  else if (derivation.lag.length > 0)
+    lines.push(
+      '',
+      `Replication${ofGroup}`,
+      ...lagLines(
+        derivation,
+        nameOf,
+        new Set(moment.observations.flatMap((each) => (each.reachability === 'ok' ? [each.nodeId] : []))),
+      ),
+    )
   lines.push(...slotLines(moment), ...metricLines(byName))
-  const alarms = moment.observations.flatMap((each) => each.alarms.map((alarm) => `  ${each.name}${alarm.about === undefined ? '' : ` accuses ${nameOf(alarm.about)}`}: ${alarm.code}: ${alarm.text}`))
+  const alarms = moment.observations.flatMap((each) =>
+    each.alarms.map(
+      (alarm) =>
+        `  ${each.name}${alarm.about === undefined ? '' : ` accuses ${nameOf(alarm.about)}`}: ${alarm.code}: ${alarm.text}`,
+    ),
+  )
   if (alarms.length > 0) lines.push('', 'Alarms', ...alarms)
   if (derivation.disagreements.length > 0) {
     lines.push('', `Disagreements${ofGroup}`)
     for (const { about, views } of derivation.disagreements) {
-      lines.push(`  ${inWords({ key: `about.${about}`, parameters: {} })}: ${views.map(({ value, nodeIds }) => `${nameOf(value)} (${nodeIds.map(nameOf).join(', ')})`).join(' · ')}`)
+      lines.push(
+        `  ${inWords({ key: `about.${about}`, parameters: {} })}: ${views.map(({ value, nodeIds }) => `${nameOf(value)} (${nodeIds.map(nameOf).join(', ')})`).join(' · ')}`,
+      )
     }
   }
   if (derivation.issues.length > 0) lines.push('', 'Issues', ...derivation.issues.flatMap(issueLines))

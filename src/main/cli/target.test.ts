@@ -3,7 +3,9 @@ import { parseTarget } from './target'
 
 test('a database login and its TLS go with the address of an engine that manages databases', () => {
   expect(parseTarget('patroni://a?sslmode=require', { dbUser: 'quorate', dbPassword: 'word' })).toMatchObject({
-    value: { target: { tls: null, auth: null, dbAuth: { user: 'quorate', password: 'word' }, options: { sslmode: 'require' } } },
+    value: {
+      target: { tls: null, auth: null, dbAuth: { user: 'quorate', password: 'word' }, options: { sslmode: 'require' } },
+    },
   })
 })
 
@@ -12,5 +14,7 @@ test.each([
   ['patroni://a', { dbPassword: 'word' }, 'and no user'],
   ['shop', { dbPassword: 'word' }, '--db-password-file goes with an address'],
 ])('%s with %j is wrong usage', (text, options, message) => {
-  expect(parseTarget(text, options)).toMatchObject({ error: { code: 'usage', message: expect.stringContaining(message) as string } })
+  expect(parseTarget(text, options)).toMatchObject({
+    error: { code: 'usage', message: expect.stringContaining(message) as string },
+  })
 })

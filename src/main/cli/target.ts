@@ -4,7 +4,15 @@ import * as v from 'valibot'
 import { targetOfDraft, type Draft } from '../../contract/attaching'
 import { addressOf, endpointSchema, targetSchema, type Target } from '../../contract/engines'
 import { fail, ok, type Result } from '../../core/base'
-import { draftOfAddress, ENGINES, exampleOf, notationsOf, splitAddress, type Address, type Engine } from '../console/engines'
+import {
+  draftOfAddress,
+  ENGINES,
+  exampleOf,
+  notationsOf,
+  splitAddress,
+  type Address,
+  type Engine,
+} from '../console/engines'
 import { readPassword } from './password-file'
 import { sshOptions, type GivenSshOptions } from './ssh-options'
 import { columns } from './table'
@@ -12,7 +20,10 @@ import { columns } from './table'
 export interface AddressTarget {
   readonly kind: 'address'
   readonly target: Target
-  /** A password that only lies in the environment, with the engine's usual user. It may be meant for another cluster, so it is sent only after a member has asked for one. */
+  /**
+   * A password that only lies in the environment, with the engine's usual user. It may be meant for another cluster, so
+   * it is sent only after a member has asked for one.
+   */
   readonly ifAsked?: Target['auth']
 }
 /** `named`: the name or id of a cluster that a running console knows. */
@@ -35,15 +46,25 @@ export interface TargetOptions {
 const usage = (message: string, hint: string) => fail('usage', message, hint)
 export const EXAMPLE_ADDRESS = exampleOf(ENGINES[0])
 const EXAMPLE = `For example: quorate observe ${EXAMPLE_ADDRESS}`
-const NO_SECRETS = usage('User and password do not belong in the target, where others can read them.', 'Use --user with --password-file or QUORATE_PASSWORD.')
+const NO_SECRETS = usage(
+  'User and password do not belong in the target, where others can read them.',
+  'Use --user with --password-file or QUORATE_PASSWORD.',
+)
 
 export const ADDRESSES_HELP = `Addresses (one member is enough; several are parted by commas):\n${columns(ENGINES.map((engine) => [`  ${engine.name}`, notationsOf(engine)]))}`
 
 function unknownScheme({ scheme, hosts }: Address): Result<never, 'usage'> {
   const overHttp = /^https?$/.test(scheme) ? ENGINES.filter(({ greeting }) => 'path' in greeting) : []
   const usual = overHttp.filter(({ defaultPort }) => hosts[0]?.endsWith(`:${String(defaultPort)}`))
-  const written = (usual.length > 0 ? usual : overHttp).map((engine) => addressOf(engine, hosts.join(','), scheme === 'https'))
-  return usage(`Quorate knows no ${scheme}:// addresses.`, written.length > 0 ? `Write ${written.join(' or ')}` : `It knows ${ENGINES.map(({ id }) => `${id}://`).join(', ')}.`)
+  const written = (usual.length > 0 ? usual : overHttp).map((engine) =>
+    addressOf(engine, hosts.join(','), scheme === 'https'),
+  )
+  return usage(
+    `Quorate knows no ${scheme}:// addresses.`,
+    written.length > 0
+      ? `Write ${written.join(' or ')}`
+      : `It knows ${ENGINES.map(({ id }) => `${id}://`).join(', ')}.`,
+  )
 }
 
 /** An engine's address, or the name of a cluster. `lying` is the password of the environment. */
@@ -51,8 +72,12 @@ export function parseTarget(text: string, options: TargetOptions, lying?: string
   const address = splitAddress(text, ENGINES)
   if (address === null) {
     if (text.trim() === '') return usage('The target is empty.', EXAMPLE)
-    const given = Object.keys(options)[0]?.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`).replace('password', 'password-file')
-    return given === undefined ? ok({ kind: 'named', name: text.trim() }) : usage(`--${given} goes with an address; ${text} is the name of a cluster.`, EXAMPLE)
+    const given = Object.keys(options)[0]
+      ?.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
+      .replace('password', 'password-file')
+    return given === undefined
+      ? ok({ kind: 'named', name: text.trim() })
+      : usage(`--${given} goes with an address; ${text} is the name of a cluster.`, EXAMPLE)
   }
   if (address.credentials !== null || address.parameters.some(([name]) => /pass|token/i.test(name))) return NO_SECRETS
   const engine = ENGINES.find((each) => each === address.engine)
@@ -60,13 +85,20 @@ export function parseTarget(text: string, options: TargetOptions, lying?: string
   const said = draftOfAddress(engine, address)
   if (!said.ok) return said
   const [unknown] = said.value.ignored ?? []
-  if (unknown !== undefined) return usage(`An address of ${engine.name} takes no ?${unknown}.`, `Write ${notationsOf(engine)}`)
+  if (unknown !== undefined)
+    return usage(`An address of ${engine.name} takes no ?${unknown}.`, `Write ${notationsOf(engine)}`)
   const { cert, via, sshConfig, ...given } = options
-  if (sshConfig !== undefined && via === undefined) return usage('--ssh-config is given, and no host to go through.', 'Name the host with --via HOST.')
+  if (sshConfig !== undefined && via === undefined)
+    return usage('--ssh-config is given, and no host to go through.', 'Name the host with --via HOST.')
   const draft: Draft = { ...said.value, ...given, ...(cert !== undefined && { certificate: cert }) }
-  const made = targetOf(engine, (draft.user ?? draft.secondPassword) !== undefined && lying !== undefined ? { password: lying, ...draft } : draft, { ...(via !== undefined && { via }), ...(sshConfig !== undefined && { sshConfig }) })
+  const made = targetOf(
+    engine,
+    (draft.user ?? draft.secondPassword) !== undefined && lying !== undefined ? { password: lying, ...draft } : draft,
+    { ...(via !== undefined && { via }), ...(sshConfig !== undefined && { sshConfig }) },
+  )
   if (!made.ok) return made
-  const ifAsked = made.value.auth === null && lying !== undefined ? targetOfDraft({ password: lying }, engine.defaultUser).auth : null
+  const ifAsked =
+    made.value.auth === null && lying !== undefined ? targetOfDraft({ password: lying }, engine.defaultUser).auth : null
   return ok({ kind: 'address', target: made.value, ...(ifAsked && { ifAsked }) })
 }
 
@@ -74,45 +106,71 @@ function targetOf(engine: Engine, draft: Draft, way: Pick<Target, 'via' | 'sshCo
   const { ca, certificate, key, serverName, user, password } = draft
   const candidate = { ...targetOfDraft(draft, engine.defaultUser), ...way }
   if (candidate.tls === null && [ca, certificate, key, serverName].some((each) => each !== undefined)) {
-    return usage(`Certificates are given, but the target is ${engine.id}:// without TLS.`, `Write ${addressOf(engine, candidate.endpoints.join(','), true)}`)
+    return usage(
+      `Certificates are given, but the target is ${engine.id}:// without TLS.`,
+      `Write ${addressOf(engine, candidate.endpoints.join(','), true)}`,
+    )
   }
-  if ((certificate === undefined) !== (key === undefined)) return usage('--cert and --key belong together.', 'Give both, or neither.')
-  if (user !== undefined && password === undefined && engine.needsPassword === true) return usage(`There is no password for ${user}.`, 'Give --password-file FILE, or set QUORATE_PASSWORD.')
-  if (draft.secondPassword !== undefined && engine.secondPassword === undefined) return usage(`${engine.name} takes no second password.`, 'Leave --second-password-file out.')
+  if ((certificate === undefined) !== (key === undefined))
+    return usage('--cert and --key belong together.', 'Give both, or neither.')
+  if (user !== undefined && password === undefined && engine.needsPassword === true)
+    return usage(`There is no password for ${user}.`, 'Give --password-file FILE, or set QUORATE_PASSWORD.')
+  if (draft.secondPassword !== undefined && engine.secondPassword === undefined)
+    return usage(`${engine.name} takes no second password.`, 'Leave --second-password-file out.')
   if ((draft.dbUser ?? draft.dbPassword) !== undefined && engine.takesDbAuth !== true) {
     return usage(`${engine.name} takes no database login.`, 'Use --user and --password-file.')
   }
   if (draft.dbPassword !== undefined && draft.dbUser === undefined) {
     return usage('A database password is given, and no user.', 'Name the user with --db-user NAME.')
   }
-  if (password !== undefined && candidate.auth === null) return usage('A password is given, and no user.', 'Name the user with --user NAME.')
+  if (password !== undefined && candidate.auth === null)
+    return usage('A password is given, and no user.', 'Name the user with --user NAME.')
   const parsed = v.safeParse(targetSchema, candidate)
   if (parsed.success) return ok(parsed.output)
   const wrong = candidate.endpoints.find((endpoint) => !v.safeParse(endpointSchema, endpoint).success)
-  return usage(wrong === undefined ? `The target is not valid: ${parsed.issues[0].message}.` : `${wrong} is not host:port.`, EXAMPLE)
+  return usage(
+    wrong === undefined ? `The target is not valid: ${parsed.issues[0].message}.` : `${wrong} is not host:port.`,
+    EXAMPLE,
+  )
 }
 
-export interface GivenTargetOptions extends GivenSshOptions, Omit<TargetOptions, 'password' | 'secondPassword' | 'dbPassword' | 'sshConfig'> {
+export interface GivenTargetOptions
+  extends GivenSshOptions, Omit<TargetOptions, 'password' | 'secondPassword' | 'dbPassword' | 'sshConfig'> {
   readonly passwordFile?: string
   readonly secondPasswordFile?: string
   readonly dbPasswordFile?: string
 }
 
-const SECOND_PASSWORDS = ENGINES.flatMap(({ name, secondPassword }) => (secondPassword === undefined ? [] : [`${name}: ${secondPassword.en.toLowerCase()}`])).join('; ')
+const SECOND_PASSWORDS = ENGINES.flatMap(({ name, secondPassword }) =>
+  secondPassword === undefined ? [] : [`${name}: ${secondPassword.en.toLowerCase()}`],
+).join('; ')
 const WITH_DATABASES = ENGINES.flatMap(({ name, takesDbAuth }) => (takesDbAuth ? [name] : [])).join(', ')
 
-export const withTargetOptions = (command: Command): Command => command
-  .option('--ca <file>', 'certificate authority of the cluster (PEM)')
-  .option('--cert <file>', 'client certificate (PEM)').option('--key <file>', 'its private key (PEM)')
-  .option('--server-name <name>', "the name to verify in the members' certificates, where it differs from the host")
-  .option('--user <name>', 'a user of the cluster').option('--password-file <file>', 'file with the password; else QUORATE_PASSWORD is taken')
-  .option('--second-password-file <file>', `file with a password of some members (${SECOND_PASSWORDS})`)
-  .option('--db-user <name>', `a user of the databases that the members manage, which are then queried too (${WITH_DATABASES})`)
-  .option('--db-password-file <file>', 'file with the password of that user')
-  .option('--via <host>', 'reach all members through this host of your SSH configuration; their addresses hold there')
+export const withTargetOptions = (command: Command): Command =>
+  command
+    .option('--ca <file>', 'certificate authority of the cluster (PEM)')
+    .option('--cert <file>', 'client certificate (PEM)')
+    .option('--key <file>', 'its private key (PEM)')
+    .option('--server-name <name>', "the name to verify in the members' certificates, where it differs from the host")
+    .option('--user <name>', 'a user of the cluster')
+    .option('--password-file <file>', 'file with the password; else QUORATE_PASSWORD is taken')
+    .option('--second-password-file <file>', `file with a password of some members (${SECOND_PASSWORDS})`)
+    .option(
+      '--db-user <name>',
+      `a user of the databases that the members manage, which are then queried too (${WITH_DATABASES})`,
+    )
+    .option('--db-password-file <file>', 'file with the password of that user')
+    .option('--via <host>', 'reach all members through this host of your SSH configuration; their addresses hold there')
 
-/** The password comes from a file, else from QUORATE_PASSWORD; never from an argument, which other users of the machine can see. */
-export async function readTarget(text: string, options: GivenTargetOptions, environment: NodeJS.ProcessEnv): Promise<Result<ObserveTarget, 'usage'>> {
+/**
+ * The password comes from a file, else from QUORATE_PASSWORD; never from an argument, which other users of the machine
+ * can see.
+ */
+export async function readTarget(
+  text: string,
+  options: GivenTargetOptions,
+  environment: NodeJS.ProcessEnv,
+): Promise<Result<ObserveTarget, 'usage'>> {
   const { ca, cert, key, serverName, user, dbUser, via, passwordFile, secondPasswordFile, dbPasswordFile } = options
   const read: (string | undefined)[] = []
   for (const file of [passwordFile, secondPasswordFile, dbPasswordFile]) {
@@ -120,6 +178,22 @@ export async function readTarget(text: string, options: GivenTargetOptions, envi
     if (!password.ok) return password
     read.push(password.value)
   }
-  const given = { ca, cert, key, serverName, user, password: read[0], secondPassword: read[1], dbUser, dbPassword: read[2], via, sshConfig: sshOptions(options).sshConfig }
-  return parseTarget(text, Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)), environment['QUORATE_PASSWORD'])
+  const given = {
+    ca,
+    cert,
+    key,
+    serverName,
+    user,
+    password: read[0],
+    secondPassword: read[1],
+    dbUser,
+    dbPassword: read[2],
+    via,
+    sshConfig: sshOptions(options).sshConfig,
+  }
+  return parseTarget(
+    text,
+    Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)),
+    environment['QUORATE_PASSWORD'],
+  )
 }

@@ -5,10 +5,22 @@ import { failed, type Outcome } from './outcome'
 import type { GivenSshOptions } from './ssh-options'
 
 /** The host is connected to first: if it is not reached, nothing behind it is. */
-export async function throughHost(host: string, { sshConfig, acceptNew = false, allowCommands = false }: Pick<GivenSshOptions, 'acceptNew' | 'allowCommands'> & { readonly sshConfig?: string | undefined },
-  dataDirectory: string | undefined, use: (tunnels: Tunnels) => Promise<Outcome>): Promise<Outcome> {
+export async function throughHost(
+  host: string,
+  {
+    sshConfig,
+    acceptNew = false,
+    allowCommands = false,
+  }: Pick<GivenSshOptions, 'acceptNew' | 'allowCommands'> & { readonly sshConfig?: string | undefined },
+  dataDirectory: string | undefined,
+  use: (tunnels: Tunnels) => Promise<Outcome>,
+): Promise<Outcome> {
   removeDeadTunnels()
-  const network = openNetwork({ config: sshConfig ?? null, questions: questionsHere(allowCommands, dataDirectory), acceptNew })
+  const network = openNetwork({
+    config: sshConfig ?? null,
+    questions: questionsHere(allowCommands, dataDirectory),
+    acceptNew,
+  })
   try {
     const tunnels = new Tunnels(network, host)
     const reached = await tunnels.reach()

@@ -28,10 +28,25 @@ export interface Watcher {
 
 /** What counts as a change: everything that the sentence says, but for durations and measured figures. */
 const gistOf = ({ state, writes, need, margin, sentence, totals }: ClusterDerivation): string =>
-  JSON.stringify([state, writes, need, margin.canLose, totals?.total, totals?.conditions, margin.voters, margin.answering, ...(sentence.rest ?? [sentence]).map(({ key, parameters }) => [key, Object.values(parameters).filter((each) => typeof each === 'string')])])
+  JSON.stringify([
+    state,
+    writes,
+    need,
+    margin.canLose,
+    totals?.total,
+    totals?.conditions,
+    margin.voters,
+    margin.answering,
+    ...(sentence.rest ?? [sentence]).map(({ key, parameters }) => [
+      key,
+      Object.values(parameters).filter((each) => typeof each === 'string'),
+    ]),
+  ])
 
 const lineOf = ({ cluster, moment, derivation }: Observed, isJson: boolean): string =>
-  (isJson ? observationJson(cluster, moment, derivation, 0) : `${timeInWords(derivation.atMs)} ${printable(inWords(derivation.sentence)).replaceAll('\n', ' ')}`)
+  isJson
+    ? observationJson(cluster, moment, derivation, 0)
+    : `${timeInWords(derivation.atMs)} ${printable(inWords(derivation.sentence)).replaceAll('\n', ' ')}`
 
 /** Goes on while members are away. Ends when it is stopped, the first look is rejected, or the console is gone. */
 export async function watch(look: Look, isJson: boolean, { out, stop }: Watcher): Promise<Outcome> {

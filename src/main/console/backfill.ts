@@ -1,6 +1,7 @@
 /**
- * Fills the holes in the history of clusters on other hosts. A hole is a time in which this console recorded nothing, because it was closed or asleep.
- * The hosts keep what their members said; events and lag are derived from that as if it came live. No alert comes of the past.
+ * Fills the holes in the history of clusters on other hosts. A hole is a time in which this console recorded nothing,
+ * because it was closed or asleep. The hosts keep what their members said; events and lag are derived from that as if
+ * it came live. No alert comes of the past.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import * as v from 'valibot'
@@ -83,7 +84,9 @@ export class Backfill {
     if (reachability === 'stopped' || progress.isFilling || nowMs() < progress.dueAtMs) return
     progress.isFilling = true
     // After an error that nothing expected, only the next console tries again.
-    void this.fillAll(clusterId, progress).catch((error: unknown) => log.error(`The history of ${clusterId} could not be filled: ${String(error)}`))
+    void this.fillAll(clusterId, progress).catch((error: unknown) =>
+      log.error(`The history of ${clusterId} could not be filled: ${String(error)}`),
+    )
   }
 
   forget(clusterId: string): void {
@@ -99,7 +102,12 @@ export class Backfill {
     const known = this.clusters.get(clusterId)
     if (known !== undefined) return known
     const extent = this.options.history.extent(clusterId)
-    const progress = { recordedAtMs: extent.ok ? extent.value.toMs : null, dueAtMs: 0, isFilling: false, partialTries: 0 }
+    const progress = {
+      recordedAtMs: extent.ok ? extent.value.toMs : null,
+      dueAtMs: 0,
+      isFilling: false,
+      partialTries: 0,
+    }
     this.clusters.set(clusterId, progress)
     return progress
   }
@@ -117,16 +125,26 @@ export class Backfill {
   private async fillAll(clusterId: string, progress: Progress): Promise<void> {
     for (const hole of this.holes(clusterId)) if (!(await this.fill(clusterId, hole, progress))) break
     const isDone = this.holes(clusterId).length === 0
-    Object.assign(progress, { isFilling: false }, isDone ? { dueAtMs: Infinity, partialTries: 0 } : { dueAtMs: this.options.nowMs() + LIMITS.retryAfterMs })
+    Object.assign(
+      progress,
+      { isFilling: false },
+      isDone ? { dueAtMs: Infinity, partialTries: 0 } : { dueAtMs: this.options.nowMs() + LIMITS.retryAfterMs },
+    )
   }
 
   /** Returns false if the rest of the hole has to wait. */
   private async fill(clusterId: string, hole: Hole, progress: Progress): Promise<boolean> {
     const { history, members, thresholds, nowMs } = this.options
-    const sources = await Promise.all(members(clusterId).map(async (member): Promise<Source> => {
-      const rest = member.host.backlog(`${clusterId}/${member.nodeId}`, Math.max(hole.fromMs, nowMs() - BACKLOG_LIMITS.keptMs) - LIMITS.warmUpMs, nowMs)
-      return { member, rest, next: await rest.next() }
-    }))
+    const sources = await Promise.all(
+      members(clusterId).map(async (member): Promise<Source> => {
+        const rest = member.host.backlog(
+          `${clusterId}/${member.nodeId}`,
+          Math.max(hole.fromMs, nowMs() - BACKLOG_LIMITS.keptMs) - LIMITS.warmUpMs,
+          nowMs,
+        )
+        return { member, rest, next: await rest.next() }
+      }),
+    )
     const before = history.moment(clusterId, hole.fromMs)
     const replay = createReplay(clusterId, before.ok ? before.value.expected : [], thresholds(clusterId))
     const firstAtMs = Math.min(...sources.map(timeOf))
@@ -154,28 +172,60 @@ export class Backfill {
     return true
   }
 
-  /** A host that was restarted has lost its backlog. Its member must not pass for one that was asked and stayed silent. */
+  /**
+   * A host that was restarted has lost its backlog. Its member must not pass for one that was asked and stayed silent.
+   */
   private tell(clusterId: string, { fromMs, toMs }: Hole, unrecorded: readonly KeptMember[]): void {
     const { history } = this.options
     if (toMs - fromMs < GAP_TOLD_FROM_MS) return
-    history.recordPast(clusterId, unrecorded.map((member) => silentObservation({ ...identityOf(clusterId, member), atMs: fromMs + 1 }, 'unknown', 'Its host has no record of this time.')))
+    history.recordPast(
+      clusterId,
+      unrecorded.map((member) =>
+        silentObservation(
+          { ...identityOf(clusterId, member), atMs: fromMs + 1 },
+          'unknown',
+          'Its host has no record of this time.',
+        ),
+      ),
+    )
     const names = unrecorded.map(({ nodeId }) => nodeId).join(', ')
-    history.recordEvents([consoleEvent('console-gap', `event.console-gap-${names === '' ? 'filled' : 'partial'}`, { atMs: toMs, clusterId }, { forMs: toMs - fromMs, names })])
+    history.recordEvents([
+      consoleEvent(
+        'console-gap',
+        `event.console-gap-${names === '' ? 'filled' : 'partial'}`,
+        { atMs: toMs, clusterId },
+        { forMs: toMs - fromMs, names },
+      ),
+    ])
   }
 
   /** What is `left` of the hole is kept first: a crash may lose a batch, but records none twice. */
   private write(clusterId: string, batch: readonly Settled[], left: Hole): void {
     const { history } = this.options
-    this.keepHoles(clusterId, this.holes(clusterId).map((each) => (each.toMs === left.toMs ? left : each)))
-    history.recordPast(clusterId, batch.flatMap(({ observations }) => observations))
-    history.recordSamples(clusterId, batch.flatMap(({ derivation }) => samplesOfLag(derivation)))
+    this.keepHoles(
+      clusterId,
+      this.holes(clusterId).map((each) => (each.toMs === left.toMs ? left : each)),
+    )
+    history.recordPast(
+      clusterId,
+      batch.flatMap(({ observations }) => observations),
+    )
+    history.recordSamples(
+      clusterId,
+      batch.flatMap(({ derivation }) => samplesOfLag(derivation)),
+    )
     history.recordEvents(batch.flatMap(({ events }) => events.map(recordedEvent)))
   }
 }
 
-const identityOf = (clusterId: string, { nodeId, port, host }: KeptMember) => ({ clusterId, nodeId, name: nodeId, source: { endpoint: `${host.address}:${port}`, path: host.via } } as const)
+const identityOf = (clusterId: string, { nodeId, port, host }: KeptMember) =>
+  ({ clusterId, nodeId, name: nodeId, source: { endpoint: `${host.address}:${port}`, path: host.via } }) as const
 
-/** A host speaks for its own member only. Nobody has checked a proof that it passes on, so only the accusation stays. */
+/**
+ * A host speaks for its own member only. Nobody has checked a proof that it passes on, so only the accusation stays.
+ */
 const asSaidBy = (clusterId: string, member: KeptMember, said: NodeObservation): NodeObservation => ({
-  ...said, ...identityOf(clusterId, member), alarms: said.alarms.map(({ proof: _proof, ...alarm }) => alarm),
+  ...said,
+  ...identityOf(clusterId, member),
+  alarms: said.alarms.map(({ proof: _proof, ...alarm }) => alarm),
 })

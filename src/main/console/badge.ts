@@ -5,18 +5,27 @@ import type { Badge } from './options'
 
 const WORST_FIRST = ['no-quorum', 'unknown', 'at-risk', 'quorate'] as const
 
-const stateOf = (derivation: ClusterDerivation | null) => (derivation === null ? 'unknown' : hasOutage(derivation) ? 'no-quorum' : derivation.state)
+const stateOf = (derivation: ClusterDerivation | null) =>
+  derivation === null ? 'unknown' : hasOutage(derivation) ? 'no-quorum' : derivation.state
 
-/** What the tray shows of all clusters. A cluster that was stopped on purpose worries nobody; one that is starting is not known to work yet, and of a console that is behind nothing is known. */
+/**
+ * What the tray shows of all clusters. A cluster that was stopped on purpose worries nobody; one that is starting is
+ * not known to work yet, and of a console that is behind nothing is known.
+ */
 export function badgeOf(alerts: readonly AlertState[], clusters: readonly (ClusterDerivation | null)[]): Badge {
   const ringing = new Set(alerts.filter(isRinging).map(({ clusterId }) => clusterId))
   const firing = clusters.filter((each) => each?.need === 'needs-you' && ringing.has(each.clusterId)).length
   const states = clusters.map(stateOf)
-  const worst = WORST_FIRST.find((each) => states.some((state) => state === each || (each === 'unknown' && (state === 'starting' || state === 'behind'))))
+  const worst = WORST_FIRST.find((each) =>
+    states.some((state) => state === each || (each === 'unknown' && (state === 'starting' || state === 'behind'))),
+  )
   return { firing, worst: worst ?? 'unknown' }
 }
 
-/** Tells the badge when it changes. Computing it walks all clusters, so a cluster that settles as it was before does not cause that. */
+/**
+ * Tells the badge when it changes. Computing it walks all clusters, so a cluster that settles as it was before does not
+ * cause that.
+ */
 export class BadgeKeeper {
   private readonly compute: () => Badge
   private readonly tell: (badge: Badge) => void

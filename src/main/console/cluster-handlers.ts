@@ -19,13 +19,15 @@ export function clusterHandlers({ registry, live, lists }: ClusterHandlersOption
     'clusters.group': ({ clusterId, group }) => registry.group(clusterId, group),
     'clusters.mark': ({ clusterId, critical }) => registry.mark(clusterId, critical),
     'clusters.zone': ({ clusterId, nodeId, zone }) => {
-      if (!live.view(clusterId).moment.expected.some(({ id }) => id === nodeId)) return fail('not-found', 'There is no such member.')
+      if (!live.view(clusterId).moment.expected.some(({ id }) => id === nodeId))
+        return fail('not-found', 'There is no such member.')
       const kept = registry.zone(clusterId, nodeId, zone)
       live.expected(clusterId)
       return kept
     },
     'clusters.order': ({ clusterIds }) => registry.order(clusterIds),
-    'clusters.view': ({ clusterId }) => (registry.get(clusterId) ? ok(live.view(clusterId)) : fail('not-found', 'There is no such cluster.')),
+    'clusters.view': ({ clusterId }) =>
+      registry.get(clusterId) ? ok(live.view(clusterId)) : fail('not-found', 'There is no such cluster.'),
     'clusters.watch': (_input, sink) => {
       sink.push(registry.list())
       return ok(lists.subscribe((list) => sink.push(list)))

@@ -10,7 +10,9 @@ import { connectToConsole, openCommandSocket, type CommandSocket } from './comma
 
 let directory: string
 const servers: CommandSocket[] = []
-beforeEach(() => { directory = mkdtempSync(path.join(tmpdir(), 'quorate-control-')) })
+beforeEach(() => {
+  directory = mkdtempSync(path.join(tmpdir(), 'quorate-control-'))
+})
 afterEach(async () => {
   for (const server of servers.splice(0)) await server.close()
   rmSync(directory, { recursive: true, force: true })
@@ -21,9 +23,15 @@ function serve(channel: Channel): void {
   channel.onMessage((received) => {
     const message = received as ClientMessage
     if (message.t !== 'call') return
-    const answer: Result<unknown> = message.name === 'clusters.list' ? ok([{ id: 'a', big: 2n ** 63n }]) : fail('not-found',
-      'No such cluster.', 'Look again.')
-    channel.post(answer.ok ? { t: 'ok', id: message.id, value: answer.value } : { t: 'error', id: message.id, error: answer.error })
+    const answer: Result<unknown> =
+      message.name === 'clusters.list'
+        ? ok([{ id: 'a', big: 2n ** 63n }])
+        : fail('not-found', 'No such cluster.', 'Look again.')
+    channel.post(
+      answer.ok
+        ? { t: 'ok', id: message.id, value: answer.value }
+        : { t: 'error', id: message.id, error: answer.error },
+    )
   })
 }
 
@@ -38,9 +46,15 @@ describe('a console on a data directory', () => {
   test('is found, and answers calls with 64-bit numbers and failures intact', async () => {
     await start()
     const connection = await connectToConsole(directory)
-    expect(JSON.parse(readFileSync(path.join(directory, 'console.json'), 'utf8'))).toMatchObject({ format: 1, pid: process.pid, version: '1.2.3' })
+    expect(JSON.parse(readFileSync(path.join(directory, 'console.json'), 'utf8'))).toMatchObject({
+      format: 1,
+      pid: process.pid,
+      version: '1.2.3',
+    })
     expect(await connection?.call('clusters.list', {})).toEqual(ok([{ id: 'a', big: 2n ** 63n }]))
-    expect(await connection?.call('clusters.view', { clusterId: 'x' })).toEqual(fail('not-found', 'No such cluster.', 'Look again.'))
+    expect(await connection?.call('clusters.view', { clusterId: 'x' })).toEqual(
+      fail('not-found', 'No such cluster.', 'Look again.'),
+    )
     connection?.close()
   })
 
@@ -54,10 +68,16 @@ describe('a console on a data directory', () => {
     const socket = await start()
     const answered = await new Promise<string>((resolve) => {
       let text = ''
-      const caller = connect(socket.path, () => caller.write('0'.repeat(64) + '\n{"t":"call","id":1,"name":"clusters.list","input":{}}\n'))
-      caller.on('data', (part) => { text += part.toString() })
+      const caller = connect(socket.path, () =>
+        caller.write('0'.repeat(64) + '\n{"t":"call","id":1,"name":"clusters.list","input":{}}\n'),
+      )
+      caller.on('data', (part) => {
+        text += part.toString()
+      })
       caller.on('error', () => undefined)
-      caller.on('close', () => { resolve(text) })
+      caller.on('close', () => {
+        resolve(text)
+      })
     })
     expect(answered).toBe('')
   })

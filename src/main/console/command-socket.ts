@@ -1,6 +1,7 @@
 /**
- * How the command line reaches a console. While a console runs, the file `console.json` in its data directory names a local socket and a
- * token; only the owner of the directory may read either. A caller sends the token as one line, then both ends speak the contract.
+ * How the command line reaches a console. While a console runs, the file `console.json` in its data directory names a
+ * local socket and a token; only the owner of the directory may read either. A caller sends the token as one line, then
+ * both ends speak the contract.
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import { chmodSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
@@ -40,7 +41,10 @@ function writeConnection(dataDirectory: string, connection: Connection): void {
   renameSync(next, fileIn(dataDirectory))
 }
 
-/** Returns null if there is no such file, or it cannot be read. A console that was killed leaves its file: only connecting shows whether it runs. */
+/**
+ * Returns null if there is no such file, or it cannot be read. A console that was killed leaves its file: only
+ * connecting shows whether it runs.
+ */
 function readConnection(dataDirectory: string): Connection | null {
   try {
     const parsed = v.safeParse(connectionSchema, JSON.parse(readFileSync(fileIn(dataDirectory), 'utf8')))
@@ -56,9 +60,16 @@ export function connectToConsole(dataDirectory: string): Promise<ConsoleClient |
   if (found === null) return Promise.resolve(null)
   return new Promise((resolve) => {
     const socket = connect(found.socket)
-    const timer = setTimeout(() => { socket.destroy() }, LIMITS.connectTimeoutMs)
-    socket.on('error', () => { socket.destroy() })
-    socket.once('close', () => { clearTimeout(timer); resolve(null) })
+    const timer = setTimeout(() => {
+      socket.destroy()
+    }, LIMITS.connectTimeoutMs)
+    socket.on('error', () => {
+      socket.destroy()
+    })
+    socket.once('close', () => {
+      clearTimeout(timer)
+      resolve(null)
+    })
     socket.once('connect', () => {
       clearTimeout(timer)
       socket.write(`${found.token}\n`)
@@ -80,10 +91,16 @@ export interface CommandSocket {
   close(): Promise<void>
 }
 
-/** Chooses where the socket goes, and what to remove with it. A path too long for a socket goes to a private folder of the system's. */
+/**
+ * Chooses where the socket goes, and what to remove with it. A path too long for a socket goes to a private folder of
+ * the system's.
+ */
 function chooseSocket(directory: string): { readonly socket: string; readonly remove: string } {
   if (process.platform === 'win32') {
-    const name = createHash('sha256').update(`${directory}${randomBytes(16).toString('hex')}`).digest('hex').slice(0, 32)
+    const name = createHash('sha256')
+      .update(`${directory}${randomBytes(16).toString('hex')}`)
+      .digest('hex')
+      .slice(0, 32)
     return { socket: `\\\\.\\pipe\\quorate-${name}`, remove: '' }
   }
   const inside = path.join(directory, 'console.sock')
@@ -98,9 +115,15 @@ function isToken(line: string, token: string): boolean {
 }
 
 function admit(socket: Socket, token: string, serve: CommandSocketOptions['serve']): void {
-  const timer = setTimeout(() => { socket.destroy() }, LIMITS.greetingTimeoutMs)
-  socket.once('close', () => { clearTimeout(timer) })
-  socket.on('error', () => { socket.destroy() })
+  const timer = setTimeout(() => {
+    socket.destroy()
+  }, LIMITS.greetingTimeoutMs)
+  socket.once('close', () => {
+    clearTimeout(timer)
+  })
+  socket.on('error', () => {
+    socket.destroy()
+  })
   const channel = socketChannel(socket, (line) => {
     clearTimeout(timer)
     if (isToken(line, token)) serve(channel)
@@ -108,12 +131,18 @@ function admit(socket: Socket, token: string, serve: CommandSocketOptions['serve
   })
 }
 
-const listenFailed = (what: string, error: unknown) => fail('listen-failed', `${what}: ${(error as Error).message}.`,
-  'The console runs without it; sandbox commands cannot reach it.')
+const listenFailed = (what: string, error: unknown) =>
+  fail(
+    'listen-failed',
+    `${what}: ${(error as Error).message}.`,
+    'The console runs without it; sandbox commands cannot reach it.',
+  )
 
 function listen(server: Server, socket: string): Promise<Result<undefined, 'listen-failed'>> {
   return new Promise((resolve) => {
-    server.once('error', (error) => { resolve(listenFailed('The socket for the command line cannot be opened', error)) })
+    server.once('error', (error) => {
+      resolve(listenFailed('The socket for the command line cannot be opened', error))
+    })
     // The mask is set before the socket is made, so that nobody else can connect at any moment.
     const mask = process.platform === 'win32' ? null : setMask()
     server.listen(socket, () => {
@@ -133,21 +162,30 @@ function setMask(): number | null {
   }
 }
 
-export async function openCommandSocket({ dataDirectory, version, serve }: CommandSocketOptions): Promise<Result<CommandSocket, 'listen-failed'>> {
+export async function openCommandSocket({
+  dataDirectory,
+  version,
+  serve,
+}: CommandSocketOptions): Promise<Result<CommandSocket, 'listen-failed'>> {
   const { socket, remove } = chooseSocket(dataDirectory)
   // The directory is locked, so a console that was killed left any socket that is there.
   if (remove === socket) rmSync(socket, { force: true })
   const token = randomBytes(32).toString('hex')
   const callers = new Set<Socket>()
   const server = createServer((caller) => {
-    if (callers.size >= LIMITS.callersMax) { caller.destroy(); return }
+    if (callers.size >= LIMITS.callersMax) {
+      caller.destroy()
+      return
+    }
     callers.add(caller)
     caller.once('close', () => callers.delete(caller))
     admit(caller, token, serve)
   })
   const listening = await listen(server, socket)
   if (!listening.ok) return listening
-  const removeSocket = (): void => { if (remove !== '') rmSync(remove, { recursive: true, force: true }) }
+  const removeSocket = (): void => {
+    if (remove !== '') rmSync(remove, { recursive: true, force: true })
+  }
   try {
     writeConnection(dataDirectory, { format: 1, pid: process.pid, socket, token, version })
   } catch (error) {
@@ -160,7 +198,9 @@ export async function openCommandSocket({ dataDirectory, version, serve }: Comma
     close: async () => {
       // Only while the file is still this console's.
       if (readConnection(dataDirectory)?.token === token) rmSync(fileIn(dataDirectory), { force: true })
-      const closed = new Promise((resolve) => { server.close(resolve) })
+      const closed = new Promise((resolve) => {
+        server.close(resolve)
+      })
       for (const caller of callers) caller.destroy()
       await closed
       removeSocket()

@@ -38,12 +38,14 @@ beforeEach(() => {
   posted = []
   logged = []
   const listeners: ((event: { data: unknown; ports: readonly Port[] }) => void)[] = []
-  const parent: ParentPort = { postMessage: (message) => void posted.push(message as ToHost), on: (_event, listener) => void listeners.push(listener) }
+  const parent: ParentPort = {
+    postMessage: (message) => void posted.push(message as ToHost),
+    on: (_event, listener) => void listeners.push(listener),
+  }
   tell = (data, ports = []) => listeners.forEach((listener) => listener({ data, ports }))
   desktop = desktopOver(parent, log)
   host = localHost({ directory: '/nowhere', fork: utilityProcesses(desktop), parse, log })
 })
-
 
 /** No process has this id. */
 const PID = 1_000_000_000

@@ -21,22 +21,42 @@ interface About {
   readonly severity?: RecordedEvent['severity']
 }
 
-export function consoleEvent(kind: string, key: ConsoleSentenceKey, about: About, parameters: Parameters = {}): NewEvent {
+export function consoleEvent(
+  kind: string,
+  key: ConsoleSentenceKey,
+  about: About,
+  parameters: Parameters = {},
+): NewEvent {
   const { atMs, clusterId, nodeId = null, severity = 'info' } = about
   return { atMs, clusterId, nodeId, kind, severity, sentence: { key, parameters } }
 }
 
 /** What any switchover brings about. */
-const OF_SWITCHOVER: readonly ClusterEvent['kind'][] = ['leader-lost', 'no-leader', 'quorum-lost', 'disagreement', 'groups-changed']
+const OF_SWITCHOVER: readonly ClusterEvent['kind'][] = [
+  'leader-lost',
+  'no-leader',
+  'quorum-lost',
+  'disagreement',
+  'groups-changed',
+]
 
 export const recordedEvent = (event: ClusterEvent): NewEvent => ({ ...event, nodeId: event.nodeId ?? null })
 
-export const plannedEvent = (event: ClusterEvent): NewEvent => recordedEvent(OF_SWITCHOVER.includes(event.kind) ? { ...event, severity: 'info' } : event)
+export const plannedEvent = (event: ClusterEvent): NewEvent =>
+  recordedEvent(OF_SWITCHOVER.includes(event.kind) ? { ...event, severity: 'info' } : event)
 
-export function switchoverEvent({ fromIds, toIds, tookMs }: CompletedSwitchover, { clusterId, atMs, topology }: ClusterDerivation): NewEvent {
-  const names = (ids: readonly string[]): string => ids.map((id) => topology.nodes.find((node) => node.id === id)?.name ?? id).join(', ')
+export function switchoverEvent(
+  { fromIds, toIds, tookMs }: CompletedSwitchover,
+  { clusterId, atMs, topology }: ClusterDerivation,
+): NewEvent {
+  const names = (ids: readonly string[]): string =>
+    ids.map((id) => topology.nodes.find((node) => node.id === id)?.name ?? id).join(', ')
   const about = { atMs, clusterId, ...(toIds[0] !== undefined && { nodeId: toIds[0] }) }
-  return consoleEvent('switchover', tookMs > 0 ? 'event.switchover.took' : 'event.switchover', about, { from: names(fromIds), to: names(toIds), forMs: Math.round(tookMs) })
+  return consoleEvent('switchover', tookMs > 0 ? 'event.switchover.took' : 'event.switchover', about, {
+    from: names(fromIds),
+    to: names(toIds),
+    forMs: Math.round(tookMs),
+  })
 }
 
 export function faultEvent(fault: Fault, about: About): NewEvent {
@@ -45,16 +65,28 @@ export function faultEvent(fault: Fault, about: About): NewEvent {
     return consoleEvent('fault-injected', 'event.fault-partition', about, { groups })
   }
   const { from, to, bothWays, cut } = fault
-  const key = cut ? (bothWays ? 'event.fault-cut-both' : 'event.fault-cut') : bothWays ? 'event.fault-link-both' : 'event.fault-link'
+  const key = cut
+    ? bothWays
+      ? 'event.fault-cut-both'
+      : 'event.fault-cut'
+    : bothWays
+      ? 'event.fault-link-both'
+      : 'event.fault-link'
   return consoleEvent('fault-injected', key, about, { from, to })
 }
 
 /** Null unless a node that ran went down without being asked to. */
 export function endedEvent(before: SandboxNode | undefined, after: SandboxNode, about: About): NewEvent | null {
   const isBroken = after.state === 'failed' || after.state === 'damaged'
-  if (!before || before.state === after.state || !(isBroken || after.state === 'killed') || after.reason === undefined) return null
+  if (!before || before.state === after.state || !(isBroken || after.state === 'killed') || after.reason === undefined)
+    return null
   const severity = isBroken ? 'critical' : 'warning'
-  return consoleEvent('fault-node-ended', 'event.node-ended', { ...about, nodeId: after.nodeId, severity }, { name: after.nodeId, reason: after.reason })
+  return consoleEvent(
+    'fault-node-ended',
+    'event.node-ended',
+    { ...about, nodeId: after.nodeId, severity },
+    { name: after.nodeId, reason: after.reason },
+  )
 }
 
 /** What an operation that takes several steps has done since `before`. */
@@ -62,38 +94,87 @@ export function operationEvents(before: Operation | null, after: Operation | nul
   if (after === null || before?.startedAtMs !== after.startedAtMs) return []
   const { kind, steps, phase, failure } = after
   const isDone = ({ step }: Operation['steps'][number]): boolean => step === 'done'
-  const restarted = kind === 'options' ? steps.filter((each, i) => isDone(each) && before.steps[i]?.step !== 'done') : []
-  const events = restarted.map(({ nodeId }) => consoleEvent('operation-options-changed', 'event.options-member', { ...about, nodeId }, { name: nodeId }))
-  return phase === before.phase || phase === 'cancelling' ? events : [...events, endEvent(after, steps.filter(isDone).length, failure?.message ?? 'It was cancelled.', about)]
+  const restarted =
+    kind === 'options' ? steps.filter((each, i) => isDone(each) && before.steps[i]?.step !== 'done') : []
+  const events = restarted.map(({ nodeId }) =>
+    consoleEvent('operation-options-changed', 'event.options-member', { ...about, nodeId }, { name: nodeId }),
+  )
+  return phase === before.phase || phase === 'cancelling'
+    ? events
+    : [...events, endEvent(after, steps.filter(isDone).length, failure?.message ?? 'It was cancelled.', about)]
 }
 
 function endEvent({ kind, steps, phase }: Operation, done: number, reason: string, about: About): NewEvent {
   const warning = { ...about, severity: 'warning' as const }
   if (kind === 'options') {
     if (phase === 'done') return consoleEvent('operation-options-changed', 'event.options-done', about)
-    if (phase === 'failed') return consoleEvent('operation-options-changed', 'event.options-failed', warning, { done, all: steps.length, reason })
-    return consoleEvent('operation-options-changed', 'event.options-cancelled', warning, { left: steps.flatMap(({ nodeId, step }) => (step === 'done' ? [] : [nodeId])).join(', ') })
+    if (phase === 'failed')
+      return consoleEvent('operation-options-changed', 'event.options-failed', warning, {
+        done,
+        all: steps.length,
+        reason,
+      })
+    return consoleEvent('operation-options-changed', 'event.options-cancelled', warning, {
+      left: steps.flatMap(({ nodeId, step }) => (step === 'done' ? [] : [nodeId])).join(', '),
+    })
   }
   if (kind === 'upgrade') {
     if (phase === 'done') return consoleEvent('operation-members-changed', 'event.upgrade-done', about)
-    return consoleEvent('operation-members-changed', 'event.upgrade-stopped', warning, { done, all: steps.length, reason })
+    return consoleEvent('operation-members-changed', 'event.upgrade-stopped', warning, {
+      done,
+      all: steps.length,
+      reason,
+    })
   }
-  if (kind === 'shards') return consoleEvent('operation-shards-changed', phase === 'done' ? 'event.shards-done' : phase === 'failed' ? 'event.shards-stopped' : 'event.shards-cancelled', phase === 'done' ? about : warning, { reason })
+  if (kind === 'shards')
+    return consoleEvent(
+      'operation-shards-changed',
+      phase === 'done' ? 'event.shards-done' : phase === 'failed' ? 'event.shards-stopped' : 'event.shards-cancelled',
+      phase === 'done' ? about : warning,
+      { reason },
+    )
   const [name = '–', old = '–'] = steps.map(({ nodeId }) => nodeId)
   if (steps.length > 0 && (kind === 'add' || kind === 'remove')) {
-    if (phase !== 'done') return consoleEvent('operation-members-changed', 'event.members-change-failed', warning, { name, reason })
-    return consoleEvent('operation-members-changed', kind === 'add' ? 'event.members-joined' : 'event.members-remove', { ...about, nodeId: name }, { name })
+    if (phase !== 'done')
+      return consoleEvent('operation-members-changed', 'event.members-change-failed', warning, { name, reason })
+    return consoleEvent(
+      'operation-members-changed',
+      kind === 'add' ? 'event.members-joined' : 'event.members-remove',
+      { ...about, nodeId: name },
+      { name },
+    )
   }
   if (kind !== 'replace') return consoleEvent('operation-members-changed', 'event.members-unknown', warning, { reason })
-  if (phase === 'done') return consoleEvent('operation-members-changed', 'event.members-replaced', { ...about, nodeId: name }, { name, old })
+  if (phase === 'done')
+    return consoleEvent(
+      'operation-members-changed',
+      'event.members-replaced',
+      { ...about, nodeId: name },
+      { name, old },
+    )
   return consoleEvent('operation-members-changed', 'event.members-replace-failed', warning, { name, old, reason })
 }
 
 /** What the forced recovery of a sharded cluster has given up. */
 export const lossEvents = ({ groups, halfDone }: Losses, about: About): readonly NewEvent[] => [
   ...groups.map(({ group, survivor, lost, slots }) => {
-    const key = survivor === null ? 'event.group-given-up' : group === CONFIGURATION_GROUP ? 'event.configuration-recovered' : 'event.group-recovered'
-    return consoleEvent('operation-members-changed', key, about, { group, slots, name: survivor ?? '–', lost: lost.join(', ') })
+    const key =
+      survivor === null
+        ? 'event.group-given-up'
+        : group === CONFIGURATION_GROUP
+          ? 'event.configuration-recovered'
+          : 'event.group-recovered'
+    return consoleEvent('operation-members-changed', key, about, {
+      group,
+      slots,
+      name: survivor ?? '–',
+      lost: lost.join(', '),
+    })
   }),
-  ...halfDone.map(({ id, keys, keyCount }) => consoleEvent('operation-members-changed', 'event.half-done', about, { transaction: id, keys: [...keys, ...(keyCount > keys.length ? ['…'] : [])].join(', ') })),
+  ...halfDone.map(({ id, keys, keyCount }) =>
+    consoleEvent('operation-members-changed', 'event.half-done', about, {
+      transaction: id,
+      keys: [...keys, ...(keyCount > keys.length ? ['…'] : [])].join(', '),
+    }),
+  ),
 ]

@@ -29,8 +29,13 @@ export function groupHandlers({ registry, live, past }: GroupHandlersOptions): H
     const { thresholds } = now
     const moment = past(clusterId, atMs)
     if (!moment.ok) return moment
-    const before = moment.value.observations.some(({ reachability }) => reachability !== 'ok') ? past(clusterId, Math.max(0, atMs - LOOK_BACK_MS)) : null
-    const known = { ...NOTHING_EARLIER, census: before?.ok ? remember(NOTHING_EARLIER, before.value, thresholds).census : null }
+    const before = moment.value.observations.some(({ reachability }) => reachability !== 'ok')
+      ? past(clusterId, Math.max(0, atMs - LOOK_BACK_MS))
+      : null
+    const known = {
+      ...NOTHING_EARLIER,
+      census: before?.ok ? remember(NOTHING_EARLIER, before.value, thresholds).census : null,
+    }
     return ok((last = { moment: moment.value, thresholds, earlier: remember(known, moment.value, thresholds) }))
   }
 

@@ -7,7 +7,15 @@ import type { QuestionDesk } from './questions'
 import { findHost, type UsedHosts } from './used-hosts'
 import type { Ways } from './ways'
 
-export function hostHandlers({ desk, ways, used }: { readonly desk: QuestionDesk; readonly ways: Ways; readonly used: UsedHosts }): Handlers<typeof hostsContract> {
+export function hostHandlers({
+  desk,
+  ways,
+  used,
+}: {
+  readonly desk: QuestionDesk
+  readonly ways: Ways
+  readonly used: UsedHosts
+}): Handlers<typeof hostsContract> {
   return {
     'hosts.list': async ({ sshConfig: configFile = null }) => {
       const names = await listHosts({ configFile })
@@ -20,6 +28,9 @@ export function hostHandlers({ desk, ways, used }: { readonly desk: QuestionDesk
       return used.retry(host) ? ok(null) : fail('not-found', `No cluster of this console uses ${host.name}.`)
     },
     'hosts.questions': (_input, sink) => ok(desk.watch((questions) => sink.push(questions))),
-    'hosts.answer': ({ questionId, answer, keep }) => (desk.answer(questionId, answer, keep) ? ok(null) : fail('not-found', 'This question has been answered already, or it waited too long.')),
+    'hosts.answer': ({ questionId, answer, keep }) =>
+      desk.answer(questionId, answer, keep)
+        ? ok(null)
+        : fail('not-found', 'This question has been answered already, or it waited too long.'),
   }
 }

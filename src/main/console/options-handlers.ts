@@ -9,12 +9,21 @@ function written(value: OptionChange['from']): string {
   if (typeof value === 'boolean') return value ? 'on' : 'off'
   return typeof value === 'object' && value.length === 0 ? '–' : String(value)
 }
-const whatOf = (changes: readonly OptionChange[]): string => changes.map(({ option, from, to }) => `${OPTIONS[option].notation} ${written(from)} → ${written(to)}`).join(', ')
+const whatOf = (changes: readonly OptionChange[]): string =>
+  changes.map(({ option, from, to }) => `${OPTIONS[option].notation} ${written(from)} → ${written(to)}`).join(', ')
 
 /** How the restarts go on tells `operationEvents`. */
 function changeEvent({ changes, restarts }: OptionsPlan, about: Parameters<typeof consoleEvent>[2]): NewEvent {
-  const key = restarts.length === 0 ? 'event.options-set' : changes.length === 0 ? 'event.options-continued' : 'event.options-begun'
-  return consoleEvent('operation-options-changed', key, about, { what: whatOf(changes), names: restarts.map(({ nodeId }) => nodeId).join(', ') })
+  const key =
+    restarts.length === 0
+      ? 'event.options-set'
+      : changes.length === 0
+        ? 'event.options-continued'
+        : 'event.options-begun'
+  return consoleEvent('operation-options-changed', key, about, {
+    what: whatOf(changes),
+    names: restarts.map(({ nodeId }) => nodeId).join(', '),
+  })
 }
 
 interface OptionsHandlersOptions {
@@ -23,7 +32,10 @@ interface OptionsHandlersOptions {
   readonly onEvent: (event: NewEvent) => void
 }
 
-type OptionsHandlers = Pick<Handlers<typeof sandboxContract>, 'sandbox.planOptions' | 'sandbox.setOptions' | 'sandbox.upgrade' | 'sandbox.cancel'>
+type OptionsHandlers = Pick<
+  Handlers<typeof sandboxContract>,
+  'sandbox.planOptions' | 'sandbox.setOptions' | 'sandbox.upgrade' | 'sandbox.cancel'
+>
 
 export function optionsHandlers({ sandbox, nowMs, onEvent }: OptionsHandlersOptions): OptionsHandlers {
   return {
@@ -35,7 +47,8 @@ export function optionsHandlers({ sandbox, nowMs, onEvent }: OptionsHandlersOpti
     },
     'sandbox.upgrade': async ({ clusterId }) => {
       const begun = await sandbox.upgrade(clusterId)
-      if (begun.ok) onEvent(consoleEvent('operation-members-changed', 'event.upgrade-begun', { atMs: nowMs(), clusterId }))
+      if (begun.ok)
+        onEvent(consoleEvent('operation-members-changed', 'event.upgrade-begun', { atMs: nowMs(), clusterId }))
       return begun
     },
     'sandbox.cancel': ({ clusterId, kind }) => sandbox.cancel(clusterId, kind),

@@ -39,9 +39,14 @@ export interface ConsoleOptions {
   readonly startsNoMember?: boolean
   /** Like `startsNoMember`, and what is observed is not recorded: no history, event, alert or incident comes of it. */
   readonly onlyLooks?: boolean
-  /** Opens what was recorded and set, and nothing else: no cluster is started or asked, no alert begins, ends or is sent. */
+  /**
+   * Opens what was recorded and set, and nothing else: no cluster is started or asked, no alert begins, ends or is
+   * sent.
+   */
   readonly onlyRecords?: boolean
-  /** Asks a person, outside of any page, whether a command may get alerts. Without it only the command line adds one. */
+  /**
+   * Asks a person, outside of any page, whether a command may get alerts. Without it only the command line adds one.
+   */
   readonly mayRun?: (line: string) => Promise<boolean>
   readonly log: Log
   /** Console clock, milliseconds since 1970. */

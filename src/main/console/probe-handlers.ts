@@ -20,7 +20,11 @@ function targetOf(clusterId: string, options: SandboxHandlersOptions, live: Live
   return {
     state: () => cluster.state(),
     leader: () => {
-      const leaders = cluster.moment().observations.flatMap(({ nodeId, groups }) => groups.filter(({ leaderId, purpose }) => purpose === undefined && leaderId === nodeId).map(() => nodeId))
+      const leaders = cluster
+        .moment()
+        .observations.flatMap(({ nodeId, groups }) =>
+          groups.filter(({ leaderId, purpose }) => purpose === undefined && leaderId === nodeId).map(() => nodeId),
+        )
       return leaders[Math.floor(Math.random() * leaders.length)] ?? null
     },
     startClients: (plan) => startProbeClients(cluster, plan),
@@ -49,12 +53,23 @@ export function openProbes(options: SandboxHandlersOptions, live: Live, health: 
     const level = model === 'kv' ? consistency : model
     onEvent(consoleEvent('operation-probe', 'event.probe-started', { atMs: nowMs(), clusterId }, { level, seconds }))
     const quiet = { clusterId, members: [], rule: null, reason: 'A probe makes faults', fromMs: null }
-    const silence = faults.length === 0 ? null : health.handlers['silences.add']({ ...quiet, untilMs: nowMs() + seconds * 1_000 + AFTERMATH_MS })
+    const silence =
+      faults.length === 0
+        ? null
+        : health.handlers['silences.add']({ ...quiet, untilMs: nowMs() + seconds * 1_000 + AFTERMATH_MS })
     return (run: ProbeRun): void => {
       if (!sandbox.has(clusterId)) return
       const [verdict, untilMs] = [verdictOf(run), nowMs() + AFTERMATH_MS]
-      onEvent(consoleEvent('operation-probe', `event.probe-${verdict}`, { atMs: nowMs(), clusterId, severity: verdict === 'broken' ? 'critical' : 'info' }, { level }))
-      if (silence?.ok === true && silence.value.untilMs > untilMs) health.handlers['silences.add']({ ...quiet, untilMs, replaces: silence.value.id })
+      onEvent(
+        consoleEvent(
+          'operation-probe',
+          `event.probe-${verdict}`,
+          { atMs: nowMs(), clusterId, severity: verdict === 'broken' ? 'critical' : 'info' },
+          { level },
+        ),
+      )
+      if (silence?.ok === true && silence.value.untilMs > untilMs)
+        health.handlers['silences.add']({ ...quiet, untilMs, replaces: silence.value.id })
     }
   }
   return new Probes({ nowMs, onStart, target: (clusterId) => targetOf(clusterId, options, live) })

@@ -9,15 +9,38 @@ import { openKeptSecrets } from './kept-secrets'
 import { ANSWER_TIMEOUT_MS, createQuestionDesk, type QuestionDesk } from './questions'
 
 const PASSWORD = { kind: 'password', host: 'db1', text: 'ops@10.0.0.5', isVisible: false, isRepeated: false } as const
-const KEY = { host: 'db1', user: 'ops', address: '10.0.0.5', port: 22, via: [], type: 'ssh-ed25519', fingerprint: 'SHA256:abc', file: '/home/ops/.ssh/known_hosts' }
+const KEY = {
+  host: 'db1',
+  user: 'ops',
+  address: '10.0.0.5',
+  port: 22,
+  via: [],
+  type: 'ssh-ed25519',
+  fingerprint: 'SHA256:abc',
+  file: '/home/ops/.ssh/known_hosts',
+}
 
 describe('what connections ask a person', () => {
   let folder: string
   let desk: QuestionDesk
   let seen: readonly HostQuestion[]
   /** A store that can be looked into. */
-  const store: SecretStore = { seal: async (text) => `sealed ${[...text].reverse().join('')}`, unseal: async (sealed) => [...sealed.replace('sealed ', '')].reverse().join('') }
-  const openDesk = (secrets = store): QuestionDesk => createQuestionDesk(openAllowedCommands(folder, Date.now), openKeptSecrets(folder, secrets, { nowMs: Date.now, log: { warn: (text) => { throw new Error(text) } } }))
+  const store: SecretStore = {
+    seal: async (text) => `sealed ${[...text].reverse().join('')}`,
+    unseal: async (sealed) => [...sealed.replace('sealed ', '')].reverse().join(''),
+  }
+  const openDesk = (secrets = store): QuestionDesk =>
+    createQuestionDesk(
+      openAllowedCommands(folder, Date.now),
+      openKeptSecrets(folder, secrets, {
+        nowMs: Date.now,
+        log: {
+          warn: (text) => {
+            throw new Error(text)
+          },
+        },
+      }),
+    )
   const open = (): (() => void) => desk.watch((questions) => (seen = questions))
   const answer = (text: string | null): boolean => desk.answer(seen[0]?.id ?? '', text)
   beforeEach(() => {
@@ -115,7 +138,10 @@ describe('what connections ask a person', () => {
     await vi.waitFor(() => expect(kept()).toContain('sealed esroh'))
     expect(kept()).not.toContain('horse')
     desk = openDesk()
-    expect([await desk.questions.secret(PASSWORD), await desk.questions.secret({ ...PASSWORD, host: 'db2' })]).toEqual(['correct horse', null])
+    expect([await desk.questions.secret(PASSWORD), await desk.questions.secret({ ...PASSWORD, host: 'db2' })]).toEqual([
+      'correct horse',
+      null,
+    ])
     open()
     const asked = desk.questions.secret({ ...PASSWORD, isRepeated: true })
     answer('new horse')
@@ -126,7 +152,10 @@ describe('what connections ask a person', () => {
   })
 
   it('stays in memory where the system keeps no secrets, and where the server asks its own question', async () => {
-    for (const [kind, secrets] of [['password', MEMORY_ONLY], ['answer', store]] as const) {
+    for (const [kind, secrets] of [
+      ['password', MEMORY_ONLY],
+      ['answer', store],
+    ] as const) {
       desk = openDesk(secrets)
       const end = open()
       void desk.questions.secret({ ...PASSWORD, kind })
@@ -142,12 +171,17 @@ describe('what connections ask a person', () => {
     void desk.questions.secret(PASSWORD)
     answer('wrong horse')
     end()
-    expect([await desk.questions.secret({ ...PASSWORD, isRepeated: true }), await desk.questions.secret(PASSWORD)]).toEqual([null, null])
+    expect([
+      await desk.questions.secret({ ...PASSWORD, isRepeated: true }),
+      await desk.questions.secret(PASSWORD),
+    ]).toEqual([null, null])
   })
 
   it('asks for the passphrase of a key once, however many hosts want it', async () => {
     open()
-    const asked = ['db1', 'db2'].map((host) => desk.questions.secret({ ...PASSWORD, kind: 'passphrase', host, text: '/home/ops/.ssh/id_ed25519' }))
+    const asked = ['db1', 'db2'].map((host) =>
+      desk.questions.secret({ ...PASSWORD, kind: 'passphrase', host, text: '/home/ops/.ssh/id_ed25519' }),
+    )
     expect(seen).toHaveLength(1)
     answer('open')
     expect(await Promise.all(asked)).toEqual(['open', 'open'])

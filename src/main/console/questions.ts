@@ -1,4 +1,7 @@
-/** What connections to hosts ask a person. Every open window shows the question, and the first answer counts. Answers stay in memory, unless the person wants a secret kept. */
+/**
+ * What connections to hosts ask a person. Every open window shows the question, and the first answer counts. Answers
+ * stay in memory, unless the person wants a secret kept.
+ */
 import type { HostQuestion } from '../../contract/hosts'
 import type { Questions, SecretQuestion } from '../ssh'
 import type { AllowedCommands } from './allowed-commands'
@@ -46,10 +49,12 @@ function secretOf(question: SecretQuestion, { kept, given, isAsked, ask }: Secre
     return person()
   }
   const stored = given.has(about) || isAsked(about) ? null : kept.read(about)
-  return stored === null ? person() : stored.then((text) => {
-    if (text !== null) given.set(about, text)
-    return text ?? person()
-  })
+  return stored === null
+    ? person()
+    : stored.then((text) => {
+        if (text !== null) given.set(about, text)
+        return text ?? person()
+      })
 }
 
 export function createQuestionDesk(allowed: AllowedCommands, kept: KeptSecrets): QuestionDesk {
@@ -59,7 +64,9 @@ export function createQuestionDesk(allowed: AllowedCommands, kept: KeptSecrets):
   const given = new Map<string, string | null>()
   let [windows, lastId] = [0, 0]
   let silence: NodeJS.Timeout | undefined
-  const refuseAll = (): void => { for (const { settle } of [...waiting.values()]) settle(null) }
+  const refuseAll = (): void => {
+    for (const { settle } of [...waiting.values()]) settle(null)
+  }
   const awaitPerson = (): void => {
     clearTimeout(silence)
     if (waiting.size > 0) silence = setTimeout(refuseAll, ANSWER_TIMEOUT_MS)
@@ -76,7 +83,9 @@ export function createQuestionDesk(allowed: AllowedCommands, kept: KeptSecrets):
     lastId += 1
     const id = String(lastId)
     let resolve = (_said: string | null): void => undefined
-    const answer = new Promise<string | null>((done) => { resolve = done })
+    const answer = new Promise<string | null>((done) => {
+      resolve = done
+    })
     const settle = (said: string | null): void => {
       waiting.delete(about)
       // Answers to the server's own questions are often good only once.
@@ -91,11 +100,18 @@ export function createQuestionDesk(allowed: AllowedCommands, kept: KeptSecrets):
     return answer
   }
 
-  const askAgain = (): void => { for (const [about, answer] of given) if (answer === null) given.delete(about) }
+  const askAgain = (): void => {
+    for (const [about, answer] of given) if (answer === null) given.delete(about)
+  }
   const questions: Questions = {
-    newKey: async (question) => (await ask({ kind: 'new-key', ...question }, `key ${question.host} ${question.fingerprint}`, false)) === question.fingerprint,
+    newKey: async (question) =>
+      (await ask({ kind: 'new-key', ...question }, `key ${question.host} ${question.fingerprint}`, false)) ===
+      question.fingerprint,
     secret: (question) => secretOf(question, { kept, given, ask, isAsked: (about) => waiting.has(about) }),
-    mayRun: (question) => allowed.ask(question, (missing) => ask({ kind: 'commands', host: question.host, commands: missing }, JSON.stringify(missing), false)),
+    mayRun: (question) =>
+      allowed.ask(question, (missing) =>
+        ask({ kind: 'commands', host: question.host, commands: missing }, JSON.stringify(missing), false),
+      ),
     touch: (question, done) => {
       const about = JSON.stringify(['touch', question])
       void ask({ kind: 'touch', ...question }, about, false)
@@ -109,7 +125,8 @@ export function createQuestionDesk(allowed: AllowedCommands, kept: KeptSecrets):
       const [about, found] = [...waiting].find(([, { question }]) => question.id === questionId) ?? []
       if (about === undefined || found === undefined) return false
       // The server's own questions want another answer each time.
-      if (keep && answer !== null && ['password', 'passphrase'].includes(found.question.kind)) void kept.keep(about, answer)
+      if (keep && answer !== null && ['password', 'passphrase'].includes(found.question.kind))
+        void kept.keep(about, answer)
       found.settle(answer)
       return true
     },

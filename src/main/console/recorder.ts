@@ -4,7 +4,13 @@ import type { ClusterInfo } from '../../contract/clusters'
 import type { AlertState, healthContract } from '../../contract/health'
 import type { historyContract, SeriesPoints, SeriesQuery } from '../../contract/history'
 import { HOSTS_HISTORY } from '../../contract/hosts'
-import { clustersOf, type Incident, type IncidentNotification, type incidentsContract, type ReportLanguage } from '../../contract/incidents'
+import {
+  clustersOf,
+  type Incident,
+  type IncidentNotification,
+  type incidentsContract,
+  type ReportLanguage,
+} from '../../contract/incidents'
 import type { LoadSample } from '../../contract/load'
 import { isUnderWay } from '../../contract/operations'
 import type { silencesContract } from '../../contract/silences'
@@ -53,7 +59,9 @@ const HISTORY_FILE = 'history.db'
 
 /** A database that is damaged, full or cannot be opened is told by a notice: the console runs without it. */
 export class Recorder {
-  readonly handlers: Handlers<typeof historyContract & typeof healthContract & typeof silencesContract & typeof incidentsContract>
+  readonly handlers: Handlers<
+    typeof historyContract & typeof healthContract & typeof silencesContract & typeof incidentsContract
+  >
   readonly health: Health
   readonly incidents: Incidents
   readonly receivers: Receivers
@@ -69,19 +77,35 @@ export class Recorder {
   constructor(given: RecorderOptions) {
     this.given = given
     this.history = this.open()
-    this.backfill = this.history && new Backfill({ history: this.history, members: given.members, thresholds: given.thresholds, nowMs: given.options.nowMs, log: given.options.log })
+    this.backfill =
+      this.history &&
+      new Backfill({
+        history: this.history,
+        members: given.members,
+        thresholds: given.thresholds,
+        nowMs: given.options.nowMs,
+        log: given.options.log,
+      })
     this.health = new Health({
       alerts: this.history?.alerts ?? NOT_KEPT,
       kept: given.kept,
       isKnown: (clusterId) => given.cluster(clusterId) !== null,
-      engineRules: (clusterId) => [...new Set(ENGINES.flatMap(({ id, rules }) => (clusterId === null || this.describe(clusterId)?.kind === id ? rules : [])))],
+      engineRules: (clusterId) => [
+        ...new Set(
+          ENGINES.flatMap(({ id, rules }) =>
+            clusterId === null || this.describe(clusterId)?.kind === id ? rules : [],
+          ),
+        ),
+      ],
       nowMs: given.options.nowMs,
       isPaused: (clusterId) => given.cluster(clusterId)?.paused ?? true,
       onTransition: (alert, kind) => this.event(alertEvent(alert, kind, given.options.nowMs())),
     })
     this.incidents = this.openIncidents()
     this.handlers = {
-      ...historyHandlers(this.history), ...this.health.handlers, ...this.incidents.handlers,
+      ...historyHandlers(this.history),
+      ...this.health.handlers,
+      ...this.incidents.handlers,
       'incidents.report': ({ incidentId, language }) => this.report(incidentId, language),
       'incidents.notifications': (_input, sink) => {
         this.browsers.add(sink)
@@ -116,21 +140,36 @@ export class Recorder {
     this.switchovers.set(clusterId, switchovers)
     const completed = derivation.state === 'behind' ? null : switchovers.step(moment, derivation)
     // That members of a cluster go down while it is stopped on purpose is no news.
-    if (!this.given.cluster(clusterId)?.paused) this.history?.recordEvents(events.map(switchovers.phase === 'on-time' ? plannedEvent : recordedEvent))
+    if (!this.given.cluster(clusterId)?.paused)
+      this.history?.recordEvents(events.map(switchovers.phase === 'on-time' ? plannedEvent : recordedEvent))
     if (completed !== null) this.event(switchoverEvent(completed, derivation))
     // A console that is behind knows nothing new: no alert begins or ends by that.
     if (derivation.state === 'behind') return
-    const withHosts = { ...derivation, issues: withHostIssues(derivation.issues, moment, this.given.hosts(clusterId), this.given.thresholds(clusterId)) }
+    const withHosts = {
+      ...derivation,
+      issues: withHostIssues(derivation.issues, moment, this.given.hosts(clusterId), this.given.thresholds(clusterId)),
+    }
     const lab = this.given.lab(clusterId)
     if (completed !== null || (lab !== null && isUnderWay(lab.operation))) this.given.onPlanned(clusterId)
     this.sentences.set(clusterId, derivation.sentence)
-    this.health.observe({ ...withHosts, issues: switchovers.unexcused(withHosts.issues, () => this.health.open(clusterId)) }, startingIn(lab))
-    this.incidents.observe({ moment, derivation: withHosts, events, alerts: this.health.open(clusterId), lab, switchover: switchovers.phase })
+    this.health.observe(
+      { ...withHosts, issues: switchovers.unexcused(withHosts.issues, () => this.health.open(clusterId)) },
+      startingIn(lab),
+    )
+    this.incidents.observe({
+      moment,
+      derivation: withHosts,
+      events,
+      alerts: this.health.open(clusterId),
+      lab,
+      switchover: switchovers.phase,
+    })
   }
 
   /** A recorded moment with all of its groups. */
   readonly past = (clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> =>
-    this.history?.wholeMoment(clusterId, atMs) ?? fail('unavailable', 'No history is being recorded.', 'The notices tell why.')
+    this.history?.wholeMoment(clusterId, atMs) ??
+    fail('unavailable', 'No history is being recorded.', 'The notices tell why.')
 
   event(event: NewEvent): void {
     this.history?.recordEvents([event])
@@ -155,7 +194,14 @@ export class Recorder {
       // A cluster that is not listed counts as paused, which resolves its alerts.
       this.health.observe(derive({ clusterId, atMs, expected: [], observations: [] }, atMs))
       this.incidents.detach(clusterId, atMs)
-      this.event(consoleEvent('operation-cluster-detached', 'event.cluster-detached', { atMs, clusterId }, { cluster: this.describe(clusterId)?.name ?? clusterId }))
+      this.event(
+        consoleEvent(
+          'operation-cluster-detached',
+          'event.cluster-detached',
+          { atMs, clusterId },
+          { cluster: this.describe(clusterId)?.name ?? clusterId },
+        ),
+      )
     })
     this.sentences.delete(clusterId)
     this.switchovers.delete(clusterId)
@@ -205,19 +251,32 @@ export class Recorder {
     if (!found.ok) return found
     const { version, nowMs } = this.given.options
     const clusters = clustersOf(found.value).map((id) => this.recorded(id))
-    return ok({ html: reportOf({ incident: found.value, clusters, language, version, nowMs: nowMs(), say: (sentences) => notificationText(sentences, language) }) })
+    return ok({
+      html: reportOf({
+        incident: found.value,
+        clusters,
+        language,
+        version,
+        nowMs: nowMs(),
+        say: (sentences) => notificationText(sentences, language),
+      }),
+    })
   }
 
   private recorded(id: string): RecordedCluster {
     const { name = id, engine = '', kind } = this.describe(id) ?? {}
     return {
-      id, name, engine, thresholds: this.given.thresholds(id),
+      id,
+      name,
+      engine,
+      thresholds: this.given.thresholds(id),
       metrics: ENGINES.find((each) => each.id === kind)?.metrics?.filter((each) => typeof each !== 'string') ?? [],
       moment: (atMs) => {
         const past = this.past(id, atMs)
         return past.ok ? past.value : null
       },
-      series: (metrics, span, pointsMax) => this.series({ clusterId: id, metrics: metrics as SeriesQuery['metrics'], nodeIds: null, ...span, pointsMax }),
+      series: (metrics, span, pointsMax) =>
+        this.series({ clusterId: id, metrics: metrics as SeriesQuery['metrics'], nodeIds: null, ...span, pointsMax }),
     }
   }
 
@@ -226,10 +285,23 @@ export class Recorder {
   }
 
   private openReceivers(): Receivers {
-    const { kept, notices, cluster, options: { secrets, nowMs, onlyRecords, onlyLooks, mayRun = () => Promise.resolve(false) } } = this.given
+    const {
+      kept,
+      notices,
+      cluster,
+      options: { secrets, nowMs, onlyRecords, onlyLooks, mayRun = () => Promise.resolve(false) },
+    } = this.given
     const receivers = new Receivers({
-      kept: kept('receivers'), secrets, nowMs, mayRun, nameOf: (clusterId) => cluster(clusterId)?.name ?? null, sentenceOf: (clusterId) => this.sentences.get(clusterId),
-      onFailure: ({ id, name }, reason) => (reason === null ? notices.withdraw(`receiver-${id}`) : notices.raise(`receiver-${id}`, 'warning', 'notice.receiver-fails', { name, reason })),
+      kept: kept('receivers'),
+      secrets,
+      nowMs,
+      mayRun,
+      nameOf: (clusterId) => cluster(clusterId)?.name ?? null,
+      sentenceOf: (clusterId) => this.sentences.get(clusterId),
+      onFailure: ({ id, name }, reason) =>
+        reason === null
+          ? notices.withdraw(`receiver-${id}`)
+          : notices.raise(`receiver-${id}`, 'warning', 'notice.receiver-fails', { name, reason }),
     })
     if (onlyRecords === true || onlyLooks === true) return receivers
     this.health.onChange(() => receivers.follow(this.health.open()))
@@ -265,12 +337,21 @@ export class Recorder {
   private notify({ id, clusterId, untilMs }: Incident, sentences: readonly Sentence[]): void {
     const { settings, cluster, options } = this.given
     if (!settings().notifications) return
-    const notification = { title: cluster(clusterId)?.name ?? clusterId, body: notificationText(sentences, settings().language, options.locale), clusterId, incidentId: id, critical: untilMs === null }
+    const notification = {
+      title: cluster(clusterId)?.name ?? clusterId,
+      body: notificationText(sentences, settings().language, options.locale),
+      clusterId,
+      incidentId: id,
+      critical: untilMs === null,
+    }
     options.notify(notification)
     for (const browser of this.browsers) browser.push(notification)
   }
 
-  /** What keeps history from being recorded stays on screen until it is over; that a file was set aside can be dismissed. */
+  /**
+   * What keeps history from being recorded stays on screen until it is over; that a file was set aside can be
+   * dismissed.
+   */
   private tellStatus(): void {
     const { notices } = this.given
     const sentences = this.history?.status().notices ?? []
@@ -285,8 +366,19 @@ export class Recorder {
 }
 
 /** An alert in the list of events says what the alert says; its kind tells what became of it. */
-function alertEvent({ clusterId, nodeId, severity, sentence }: AlertState, transition: AlertTransition, atMs: number): NewEvent {
-  return { atMs, clusterId, nodeId, kind: transition, severity: transition === 'alert-fired' ? severity : 'info', sentence }
+function alertEvent(
+  { clusterId, nodeId, severity, sentence }: AlertState,
+  transition: AlertTransition,
+  atMs: number,
+): NewEvent {
+  return {
+    atMs,
+    clusterId,
+    nodeId,
+    kind: transition,
+    severity: transition === 'alert-fired' ? severity : 'info',
+    sentence,
+  }
 }
 
 const LOAD_NODE_ID = 'load'
@@ -308,8 +400,13 @@ function loadSamples(sample: LoadSample): readonly Sample[] {
 function hostSamples(nodeId: string, atMs: number, figures: HostFigures): readonly Sample[] {
   const { cpuShare, load, memory, disk, receivedPerSecond, sentPerSecond, clock } = figures
   const measured: readonly (readonly [Sample['metric'], Measured<number>])[] = [
-    ['host-cpu-share', cpuShare], ['host-load', load], ['host-memory-share', shareOf(memory)], ['host-disk-share', shareOf(disk)],
-    ['host-received-per-second', receivedPerSecond], ['host-sent-per-second', sentPerSecond], ['host-clock-ms', isUnknown(clock) ? clock : clock.aheadMs],
+    ['host-cpu-share', cpuShare],
+    ['host-load', load],
+    ['host-memory-share', shareOf(memory)],
+    ['host-disk-share', shareOf(disk)],
+    ['host-received-per-second', receivedPerSecond],
+    ['host-sent-per-second', sentPerSecond],
+    ['host-clock-ms', isUnknown(clock) ? clock : clock.aheadMs],
   ]
   return measured.flatMap(([metric, value]) => (isUnknown(value) ? [] : [{ nodeId, metric, atMs, value }]))
 }

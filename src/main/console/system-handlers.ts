@@ -16,11 +16,17 @@ export interface SystemHandlersOptions {
 /** The history grows without telling anybody. */
 const STATUS_EVERY_MS = 30_000
 
-export function systemHandlers({ notices, settings, statuses, status }: SystemHandlersOptions): Handlers<typeof systemContract> {
+export function systemHandlers({
+  notices,
+  settings,
+  statuses,
+  status,
+}: SystemHandlersOptions): Handlers<typeof systemContract> {
   return {
     'system.handshakes': async () => ok(await measureHandshakes()),
     'system.status': () => ok(status()),
-    'system.dismiss': ({ noticeId }) => (notices.dismiss(noticeId) ? ok(null) : fail('not-found', 'There is no such notice that could be dismissed.')),
+    'system.dismiss': ({ noticeId }) =>
+      notices.dismiss(noticeId) ? ok(null) : fail('not-found', 'There is no such notice that could be dismissed.'),
     'system.settings': () => ok(settings.get()),
     'system.setSettings': (change) => settings.change(change),
     'system.watch': (_input, sink) => {

@@ -1,4 +1,7 @@
-/** Gives the runs of the theory a scratch console: one that starts processes as this one does, and tells nobody anything. */
+/**
+ * Gives the runs of the theory a scratch console: one that starts processes as this one does, and tells nobody
+ * anything.
+ */
 import { MEMORY_ONLY } from '../../contract/ports'
 import { ok, type Result } from '../../core/base'
 import { channelPair, type Channel } from '../../wire/channel'
@@ -8,12 +11,29 @@ import { TheoryRuns } from './theory'
 
 export type { TheoryRuns }
 
-type CreateConsole = (options: ConsoleOptions) => Promise<Result<{ connect(channel: Channel): void; stop(): Promise<void> }>>
+type CreateConsole = (
+  options: ConsoleOptions,
+) => Promise<Result<{ connect(channel: Channel): void; stop(): Promise<void> }>>
 
-export function openTheory({ version, transport, forkAgent, programs, nativeBinding, log, nowMs }: ConsoleOptions, dataDirectory: string, createConsole: CreateConsole): TheoryRuns {
+export function openTheory(
+  { version, transport, forkAgent, programs, nativeBinding, log, nowMs }: ConsoleOptions,
+  dataDirectory: string,
+  createConsole: CreateConsole,
+): TheoryRuns {
   return new TheoryRuns(dataDirectory, async () => {
     const opened = await createConsole({
-      dataDirectory, version, transport, forkAgent, programs, nativeBinding, log, nowMs, secrets: MEMORY_ONLY, firstCluster: false, onlyHosts: true, notify: () => undefined,
+      dataDirectory,
+      version,
+      transport,
+      forkAgent,
+      programs,
+      nativeBinding,
+      log,
+      nowMs,
+      secrets: MEMORY_ONLY,
+      firstCluster: false,
+      onlyHosts: true,
+      notify: () => undefined,
     })
     if (!opened.ok) return opened
     const [near, far] = channelPair()

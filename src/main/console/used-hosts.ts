@@ -1,4 +1,7 @@
-/** The hosts that clusters of this console run on or are observed through: which there are, and what each says of itself. */
+/**
+ * The hosts that clusters of this console run on or are observed through: which there are, and what each says of
+ * itself.
+ */
 import type { ClusterInfo } from '../../contract/clusters'
 import type { Target } from '../../contract/engines'
 import { HOST_ASKED_EVERY_MS, HOST_SILENT_AFTER_MS, type KnownHost, type UsedHost } from '../../contract/hosts'
@@ -60,14 +63,17 @@ export async function findHost(name: string, configFile: string | null): Promise
   return { name, user, address, port, via }
 }
 
-const configOf = (from: { readonly sshConfig?: string } | null): { readonly sshConfig?: string } => (from?.sshConfig === undefined ? {} : { sshConfig: from.sshConfig })
-const keyOf = ({ name, sshConfig }: Pick<Place, 'name' | 'sshConfig'>): string => JSON.stringify([name, sshConfig ?? null])
+const configOf = (from: { readonly sshConfig?: string } | null): { readonly sshConfig?: string } =>
+  from?.sshConfig === undefined ? {} : { sshConfig: from.sshConfig }
+const keyOf = ({ name, sshConfig }: Pick<Place, 'name' | 'sshConfig'>): string =>
+  JSON.stringify([name, sshConfig ?? null])
 
 /** The zone of a member is that of its host. */
-export const inZones = (expected: readonly ExpectedMember[], zones: Settings['zones']): readonly ExpectedMember[] => expected.map((member) => {
-  const domain = zones[member.host ?? '']
-  return domain === undefined ? member : { ...member, domain }
-})
+export const inZones = (expected: readonly ExpectedMember[], zones: Settings['zones']): readonly ExpectedMember[] =>
+  expected.map((member) => {
+    const domain = zones[member.host ?? '']
+    return domain === undefined ? member : { ...member, domain }
+  })
 
 export class UsedHosts {
   private readonly options: UsedHostsOptions
@@ -83,16 +89,28 @@ export class UsedHosts {
   }
 
   list(): readonly UsedHost[] {
-    return [...this.entries.values()].map(({ known, place, reader: { transport, heardAtMs, figures } }) =>
-      ({ ...known, ...configOf(place), runs: place.runs, transport, heardAtMs, figures }))
+    return [...this.entries.values()].map(({ known, place, reader: { transport, heardAtMs, figures } }) => ({
+      ...known,
+      ...configOf(place),
+      runs: place.runs,
+      transport,
+      heardAtMs,
+      figures,
+    }))
   }
 
   /** What the hosts of a cluster say. */
   wordsOn(clusterId: string): readonly HostWord[] {
-    const used = [...this.entries.values()].filter(({ place }) => !place.isIdle && place.runs.some((each) => each.clusterId === clusterId))
+    const used = [...this.entries.values()].filter(
+      ({ place }) => !place.isIdle && place.runs.some((each) => each.clusterId === clusterId),
+    )
     return used.map(({ place: { name }, reader: { figures, silentForMs } }) => ({
-      name, answers: silentForMs <= HOST_SILENT_AFTER_MS, clock: figures && knownOr(figures.clock, null),
-      diskShare: figures && knownOr(shareOf(figures.disk), null), memoryShare: figures && knownOr(shareOf(figures.memory), null), cpuShare: figures && knownOr(figures.cpuShare, null),
+      name,
+      answers: silentForMs <= HOST_SILENT_AFTER_MS,
+      clock: figures && knownOr(figures.clock, null),
+      diskShare: figures && knownOr(shareOf(figures.disk), null),
+      memoryShare: figures && knownOr(shareOf(figures.memory), null),
+      cpuShare: figures && knownOr(figures.cpuShare, null),
     }))
   }
 
@@ -135,7 +153,12 @@ export class UsedHosts {
       const entry = this.entries.get(key) ?? this.add(key, place)
       entry.place = place
       // Others have reached the host again while its reader still waits after a failure.
-      if (!place.isIdle && entry.reader.transport === null && this.options.network(place.sshConfig ?? null).isConnected(place.name)) entry.reader.retry()
+      if (
+        !place.isIdle &&
+        entry.reader.transport === null &&
+        this.options.network(place.sshConfig ?? null).isConnected(place.name)
+      )
+        entry.reader.retry()
       else if (!place.isIdle || entry.reader.transport !== null) void this.turn().then(() => entry.reader.ask())
       else entry.reader.rest()
     }
@@ -143,17 +166,30 @@ export class UsedHosts {
 
   private places(): ReadonlyMap<string, Place> {
     const places = new Map<string, Place>()
-    const use = (host: Pick<Place, 'name' | 'sshConfig'>, { id: clusterId, paused }: ClusterInfo, members: readonly string[]): void => {
+    const use = (
+      host: Pick<Place, 'name' | 'sshConfig'>,
+      { id: clusterId, paused }: ClusterInfo,
+      members: readonly string[],
+    ): void => {
       const key = keyOf(host)
       const before = places.get(key)
-      places.set(key, { ...host, runs: [...(before?.runs ?? []), { clusterId, members }], isIdle: paused && before?.isIdle !== false })
+      places.set(key, {
+        ...host,
+        runs: [...(before?.runs ?? []), { clusterId, members }],
+        isIdle: paused && before?.isIdle !== false,
+      })
     }
     for (const cluster of this.options.clusters()) {
       const target = this.options.targetOf(cluster.id)
       if (target?.via !== undefined) use({ ...configOf(target), name: target.via }, cluster, [])
       const state = this.options.stateOf(cluster.id)
       const names = new Set(state?.nodes.flatMap(({ host }) => host ?? []))
-      for (const name of names) use({ ...configOf(state), name }, cluster, state?.nodes.flatMap(({ host, nodeId }) => (host === name ? [nodeId] : [])) ?? [])
+      for (const name of names)
+        use(
+          { ...configOf(state), name },
+          cluster,
+          state?.nodes.flatMap(({ host, nodeId }) => (host === name ? [nodeId] : [])) ?? [],
+        )
     }
     return places
   }
@@ -162,9 +198,12 @@ export class UsedHosts {
     const { network, nowMs, tell, onFigures } = this.options
     const { name, sshConfig = null } = place
     const entry: Entry = {
-      place, known: { name, user: '', address: '', port: 0, via: [] },
+      place,
+      known: { name, user: '', address: '', port: 0, via: [] },
       reader: new HostReader({
-        nowMs, onChange: () => this.changed(), onFigures: (figures, atMs) => onFigures(name, atMs, figures),
+        nowMs,
+        onChange: () => this.changed(),
+        onFigures: (figures, atMs) => onFigures(name, atMs, figures),
         connect: async () => {
           const connection = await network(sshConfig).connect(name)
           // What failed on the way is told of the jump host only.

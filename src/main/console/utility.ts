@@ -1,4 +1,7 @@
-/** The console service as Electron's utility process. The first message of the desktop configures it; it ends when the desktop says so, or with the desktop. */
+/**
+ * The console service as Electron's utility process. The first message of the desktop configures it; it ends when the
+ * desktop says so, or with the desktop.
+ */
 import type { FromHost } from '../../contract/host'
 import type { Log } from '../../contract/ports'
 import { portChannel } from '../../wire/channel'
@@ -13,7 +16,9 @@ const write = (text: string): void => void process.stderr.write(`[console] ${tex
 const log: Log = { info: () => {}, warn: write, error: write }
 
 const fatal = (error: unknown): never => {
-  write(`It ended because of an error that nothing expected: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
+  write(
+    `It ended because of an error that nothing expected: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
+  )
   process.exit(EXIT.failed)
 }
 // The terminal that the app was started from may be closed long before the app is.
@@ -36,10 +41,17 @@ function isParentPort(value: unknown): value is ParentPort {
 async function open(configuration: Configuration, desktop: Desktop): Promise<ConsoleService> {
   const { dataDirectory, version, locale, nativeBinding, firstCluster } = configuration
   const opened = await createConsole({
-    dataDirectory, version, locale, nativeBinding, firstCluster, log,
+    dataDirectory,
+    version,
+    locale,
+    nativeBinding,
+    firstCluster,
+    log,
     transport: 'desktop',
-    forkAgent: utilityProcesses(desktop), programs: import.meta.dirname,
-    secrets: desktopSecrets(desktop), mayRun: desktopConsent(desktop),
+    forkAgent: utilityProcesses(desktop),
+    programs: import.meta.dirname,
+    secrets: desktopSecrets(desktop),
+    mayRun: desktopConsent(desktop),
     nowMs: Date.now,
     notify: (notification) => desktop.post({ kind: 'notify', ...notification }),
     onBadge: (badge) => desktop.post({ kind: 'badge', ...badge }),
@@ -48,7 +60,13 @@ async function open(configuration: Configuration, desktop: Desktop): Promise<Con
   if (opened.ok) return opened.value
   const { message, hint = '' } = opened.error
   write(`${message} ${hint}`)
-  desktop.post({ kind: 'notify', title: 'Quorate cannot start', body: `${message} ${hint}`, clusterId: null, critical: true })
+  desktop.post({
+    kind: 'notify',
+    title: 'Quorate cannot start',
+    body: `${message} ${hint}`,
+    clusterId: null,
+    critical: true,
+  })
   return leave(EXIT.failed)
 }
 
@@ -68,12 +86,16 @@ function main(): void {
       void service?.then((console) => console.connect(portChannel(port)))
     } else if (message.kind === 'not-shown') {
       const { title, body } = message
-      void service?.then(({ notices }) => notices.raise('notification-failed', 'warning', 'notice.notification-failed', { title, body }))
+      void service?.then(({ notices }) =>
+        notices.raise('notification-failed', 'warning', 'notice.notification-failed', { title, body }),
+      )
     } else if (message.kind === 'stop') {
-      void Promise.resolve(service).then((console) => console?.stop()).then(() => {
-        desktop.post({ kind: 'stopped' })
-        return leave(EXIT.stopped)
-      })
+      void Promise.resolve(service)
+        .then((console) => console?.stop())
+        .then(() => {
+          desktop.post({ kind: 'stopped' })
+          return leave(EXIT.stopped)
+        })
     }
   })
 }

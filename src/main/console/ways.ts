@@ -30,7 +30,14 @@ export function createWays(): Ways {
       const isSame = last?.ok === step.ok && last.text === step.text
       if (isSame && last.share === step.share) return
       const kept = isSame ? before.slice(0, -1) : before
-      ways.set(host, [...(step.step === 'name' ? [] : step.step === 'connection' ? before.filter((each) => each.step === 'name') : kept), step])
+      ways.set(host, [
+        ...(step.step === 'name'
+          ? []
+          : step.step === 'connection'
+            ? before.filter((each) => each.step === 'name')
+            : kept),
+        step,
+      ])
       const [oldest] = ways.keys()
       if (ways.size > WAYS_MAX && oldest !== undefined) ways.delete(oldest)
       gathering ??= setTimeout(() => {

@@ -29,7 +29,11 @@ export class Agents {
       return
     }
     const { port1, port2 } = new MessageChannelMain()
-    const child = utilityProcess.fork(this.#entry, [], { serviceName: `Quorate node ${name}`, stdio: ['ignore', 'inherit', 'inherit'], env: childEnvironment() })
+    const child = utilityProcess.fork(this.#entry, [], {
+      serviceName: `Quorate node ${name}`,
+      stdio: ['ignore', 'inherit', 'inherit'],
+      env: childEnvironment(),
+    })
     this.#running.set(id, child)
     child.once('spawn', () => {
       const hello: HostToAgent = { kind: 'control-port' }

@@ -39,14 +39,22 @@ export class Desktop {
     this.#console = new ConsoleProcess(
       {
         folder: path.join(settings.out, 'main'),
-        configuration: { kind: 'configure', dataDirectory: settings.dataDirectory, version: app.getVersion(), locale: app.getLocale(), nativeBinding: nativeBinding(), firstCluster: settings.firstCluster },
+        configuration: {
+          kind: 'configure',
+          dataDirectory: settings.dataDirectory,
+          version: app.getVersion(),
+          locale: app.getLocale(),
+          nativeBinding: nativeBinding(),
+          firstCluster: settings.firstCluster,
+        },
       },
       {
         notify: (notice) => this.#notify(notice),
         badge: ({ firing }) => void app.setBadgeCount(firing),
         theme: (theme) => this.#setTheme(theme),
         mayRun: (line) => this.#mayRun(line),
-        gaveUp: (reason) => void this.#ask(this.#words.consoleGone, reason ?? this.#words.consoleGoneDetail, () => this.#console.start()),
+        gaveUp: (reason) =>
+          void this.#ask(this.#words.consoleGone, reason ?? this.#words.consoleGoneDetail, () => this.#console.start()),
       },
       settings.log,
     )
@@ -66,7 +74,8 @@ export class Desktop {
     const window = openWindow({
       preload: preloadScript(this.#settings.out),
       icon: path.join(this.#settings.out, '..', 'resources', 'icons', '256x256.png'),
-      state: this.#state, log: this.#settings.log,
+      state: this.#state,
+      log: this.#settings.log,
       onCrash: (reloaded) => this.#tellOfCrash(reloaded),
     })
     window.once('closed', () => {
@@ -94,27 +103,54 @@ export class Desktop {
   }
 
   #notify(notice: Notice): void {
-    notify(notice, () => this.show(notice.clusterId, notice.incidentId), (error) => {
-      this.#settings.log.write('notification not shown', error)
-      this.#console.notShown(notice)
-    })
+    notify(
+      notice,
+      () => this.show(notice.clusterId, notice.incidentId),
+      (error) => {
+        this.#settings.log.write('notification not shown', error)
+        this.#console.notShown(notice)
+      },
+    )
   }
 
   #tellOfCrash(reloaded: boolean): void {
-    if (reloaded) this.#notify({ kind: 'notify', title: 'Quorate', body: this.#words.pageCrashed, clusterId: null, critical: false })
+    if (reloaded)
+      this.#notify({
+        kind: 'notify',
+        title: 'Quorate',
+        body: this.#words.pageCrashed,
+        clusterId: null,
+        critical: false,
+      })
     else void this.#ask(this.#words.pageGone, this.#words.consoleGoneDetail, () => this.#window?.webContents.reload())
   }
 
   async #ask(message: string, detail: string, onStartAgain: () => void): Promise<void> {
     const buttons = [this.#words.startAgain, this.#words.quit]
-    const { response } = await dialog.showMessageBox({ type: 'error', title: 'Quorate', message, detail, buttons, defaultId: 0, cancelId: 1 })
+    const { response } = await dialog.showMessageBox({
+      type: 'error',
+      title: 'Quorate',
+      message,
+      detail,
+      buttons,
+      defaultId: 0,
+      cancelId: 1,
+    })
     if (response === 0) onStartAgain()
     else app.quit()
   }
 
   async #mayRun(line: string): Promise<boolean> {
     const { mayRun, mayRunDetail, refuse, allow } = this.#words
-    const { response } = await dialog.showMessageBox({ type: 'warning', title: 'Quorate', message: mayRun, detail: `${line}\n\n${mayRunDetail}`, buttons: [refuse, allow], defaultId: 0, cancelId: 0 })
+    const { response } = await dialog.showMessageBox({
+      type: 'warning',
+      title: 'Quorate',
+      message: mayRun,
+      detail: `${line}\n\n${mayRunDetail}`,
+      buttons: [refuse, allow],
+      defaultId: 0,
+      cancelId: 0,
+    })
     return response === 1
   }
 

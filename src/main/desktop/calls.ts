@@ -16,7 +16,8 @@ function windowOf(sender: WebContents): BrowserWindow {
 }
 
 /** A bare file name: no folders, nothing that a file system or a person could misread. */
-export const safeFileName = (name: string): string => name.replace(/[^\p{L}\p{N} ._-]/gu, '-').replace(/^[.\s]+/, '') || 'quorate'
+export const safeFileName = (name: string): string =>
+  name.replace(/[^\p{L}\p{N} ._-]/gu, '-').replace(/^[.\s]+/, '') || 'quorate'
 
 export function desktopCalls(log: ErrorLog): DesktopHandlers {
   return {
@@ -37,7 +38,8 @@ export function desktopCalls(log: ErrorLog): DesktopHandlers {
       const file = filePaths[0]
       if (canceled || file === undefined) return ok(null)
       try {
-        if ((await stat(file)).size > TEXT_FILE_BYTES_MAX) return fail('too-large', 'This file is larger than 256 KiB.', 'Choose a smaller text file.')
+        if ((await stat(file)).size > TEXT_FILE_BYTES_MAX)
+          return fail('too-large', 'This file is larger than 256 KiB.', 'Choose a smaller text file.')
         return ok({ name: path.basename(file), text: await readFile(file, 'utf8') })
       } catch (error) {
         log.write('file not read', error)

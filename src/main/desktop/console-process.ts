@@ -57,7 +57,11 @@ export class ConsoleProcess {
   /** Does nothing while the service runs, or once the app quits. */
   start(): void {
     if (this.#child !== null || this.#stopping) return
-    const child = utilityProcess.fork(path.join(this.#settings.folder, 'console.js'), [], { serviceName: 'Quorate console', stdio: ['ignore', 'inherit', 'inherit'], env: childEnvironment() })
+    const child = utilityProcess.fork(path.join(this.#settings.folder, 'console.js'), [], {
+      serviceName: 'Quorate console',
+      stdio: ['ignore', 'inherit', 'inherit'],
+      env: childEnvironment(),
+    })
     const agents = new Agents(this.#settings.folder, this.#log)
     this.#child = child
     this.#agents = agents
@@ -87,13 +91,19 @@ export class ConsoleProcess {
         agents.fork(message.id, message.name, (answer, port) => this.#post(child, answer, port))
         break
       case 'seal':
-        void seal(message.text, this.#log).then((sealed) => this.#post(child, { kind: 'sealed', id: message.id, sealed }))
+        void seal(message.text, this.#log).then((sealed) =>
+          this.#post(child, { kind: 'sealed', id: message.id, sealed }),
+        )
         break
       case 'unseal':
-        void unseal(message.sealed, this.#log).then((text) => this.#post(child, { kind: 'unsealed', id: message.id, text }))
+        void unseal(message.sealed, this.#log).then((text) =>
+          this.#post(child, { kind: 'unsealed', id: message.id, text }),
+        )
         break
       case 'may-run':
-        void this.#events.mayRun(message.line).then((isGiven) => this.#post(child, { kind: 'consent', id: message.id, isGiven }))
+        void this.#events
+          .mayRun(message.line)
+          .then((isGiven) => this.#post(child, { kind: 'consent', id: message.id, isGiven }))
         break
       case 'notify':
         if (this.#ready) this.#events.notify(message)
@@ -116,7 +126,10 @@ export class ConsoleProcess {
     this.#child = null
     this.#stopped?.()
     if (this.#stopping) return
-    this.#log.write('the console service ended', `exit code ${exitCode}${this.#complaint === null ? '' : `, ${this.#complaint}`}`)
+    this.#log.write(
+      'the console service ended',
+      `exit code ${exitCode}${this.#complaint === null ? '' : `, ${this.#complaint}`}`,
+    )
     // What could not start says why, and would say the same again.
     const mayStart = (this.#ready || this.#complaint === null) && this.#restarts.allows(performance.now())
     if (mayStart) setTimeout(() => this.start(), RESTART_DELAY_MS)

@@ -27,7 +27,10 @@ vi.mock('electron', async () => {
       getSelectedStorageBackend: () => fake.backend,
       isAsyncEncryptionAvailable: async () => true,
       encryptStringAsync: async (text: string) => Buffer.from(fake.prefix + text),
-      decryptStringAsync: async (sealed: Buffer) => ({ result: sealed.toString().slice(fake.prefix.length), shouldReEncrypt: false }),
+      decryptStringAsync: async (sealed: Buffer) => ({
+        result: sealed.toString().slice(fake.prefix.length),
+        shouldReEncrypt: false,
+      }),
     },
   }
 })
@@ -38,9 +41,13 @@ afterEach(() => {
 })
 
 const log = { write: () => undefined }
-const open = (): EventEmitter => openWindow({ state: { state: { bounds: null, zoomLevel: 0 } }, log } as unknown as WindowSettings)
+const open = (): EventEmitter =>
+  openWindow({ state: { state: { bounds: null, zoomLevel: 0 } }, log } as unknown as WindowSettings)
 
-it.each([[true, 0], [false, 3_000]])('the window is shown once (it paints while hidden: %s), after %d ms', async (paints, afterMs) => {
+it.each([
+  [true, 0],
+  [false, 3_000],
+])('the window is shown once (it paints while hidden: %s), after %d ms', async (paints, afterMs) => {
   vi.useFakeTimers()
   const window = open()
   if (paints) window.emit('ready-to-show')
@@ -66,6 +73,10 @@ it.each([
 
 it('a notification that the system refuses is reported', () => {
   const onFailed = vi.fn()
-  notify({ kind: 'notify', title: 'west', body: 'Writes have stopped.', clusterId: null, critical: true }, () => undefined, onFailed)
+  notify(
+    { kind: 'notify', title: 'west', body: 'Writes have stopped.', clusterId: null, critical: true },
+    () => undefined,
+    onFailed,
+  )
   expect(onFailed).toHaveBeenCalledWith('not allowed')
 })

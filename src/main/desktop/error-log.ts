@@ -21,7 +21,9 @@ export function openErrorLog(directory: string, nowIso: () => string = () => new
     write: (what, detail) => {
       try {
         if ((statSync(file, { throwIfNoEntry: false })?.size ?? 0) > FILE_BYTES_MAX) renameSync(file, `${file}.1`)
-        appendFileSync(file, `${nowIso()} ${what}: ${describe(detail)}`.slice(0, ENTRY_CHARACTERS_MAX) + '\n', { mode: 0o600 })
+        appendFileSync(file, `${nowIso()} ${what}: ${describe(detail)}`.slice(0, ENTRY_CHARACTERS_MAX) + '\n', {
+          mode: 0o600,
+        })
       } catch {
         // A full or read-only disk must not take the app down with it.
       }

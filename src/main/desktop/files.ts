@@ -10,7 +10,9 @@ export interface PageFile {
 }
 
 const PATH_CHARACTERS_MAX = 512
-/** Names as the build writes them; anything else (dots in front, backslashes, colons, percent signs, NUL) is refused. */
+/**
+ * Names as the build writes them; anything else (dots in front, backslashes, colons, percent signs, NUL) is refused.
+ */
 const SEGMENT = /^[A-Za-z0-9_][A-Za-z0-9_.-]*$/
 
 /**

@@ -15,7 +15,9 @@ const foreign: CallEvent = { sender: page, senderFrame: { url: 'https://example.
 function setUp(name: keyof DesktopContract, handler: CallHandler = async () => ok(null)) {
   const logged: string[] = []
   const heard: unknown[] = []
-  const call = guarded(name, (input, sender) => (heard.push(input), handler(input, sender)), { write: (what) => void logged.push(what) })
+  const call = guarded(name, (input, sender) => (heard.push(input), handler(input, sender)), {
+    write: (what) => void logged.push(what),
+  })
   return { call, logged, heard }
 }
 
@@ -37,7 +39,8 @@ describe('a call from a page', () => {
 
   it('is refused with more or fewer arguments than one', async () => {
     const { call, heard } = setUp('desktop.openTextFile')
-    for (const sent of [[], [{ title: 'x' }, 1]]) expect(await call(own, ...sent)).toMatchObject({ ok: false, error: { code: 'invalid-input' } })
+    for (const sent of [[], [{ title: 'x' }, 1]])
+      expect(await call(own, ...sent)).toMatchObject({ ok: false, error: { code: 'invalid-input' } })
     expect(heard).toEqual([])
   })
 
@@ -52,16 +55,32 @@ describe('a call from a page', () => {
   it.each(NAMES)('survives anything: %s', async (name) => {
     const cyclic: Record<string, unknown> = {}
     cyclic['self'] = cyclic
-    const hostile = fc.oneof(fc.anything({ withBigInt: true, withMap: true, withSet: true, withDate: true, withTypedArray: true, withNullPrototype: true }), fc.constant(cyclic), fc.constant(JSON.parse('{"__proto__":{"url":"x"}}')))
-    await fc.assert(fc.asyncProperty(hostile, async (value) => {
-      const { call } = setUp(name)
-      expect(await call(own, value)).toHaveProperty('ok')
-    }), { numRuns: 1000 })
+    const hostile = fc.oneof(
+      fc.anything({
+        withBigInt: true,
+        withMap: true,
+        withSet: true,
+        withDate: true,
+        withTypedArray: true,
+        withNullPrototype: true,
+      }),
+      fc.constant(cyclic),
+      fc.constant(JSON.parse('{"__proto__":{"url":"x"}}')),
+    )
+    await fc.assert(
+      fc.asyncProperty(hostile, async (value) => {
+        const { call } = setUp(name)
+        expect(await call(own, value)).toHaveProperty('ok')
+      }),
+      { numRuns: 1000 },
+    )
   })
 
   it('does not take more than a file may hold', async () => {
     const { call } = setUp('desktop.saveFile')
-    expect(await call(own, { suggestedName: 'a', content: new Uint8Array(64 * 1024 * 1024 + 1) })).toMatchObject({ ok: false })
+    expect(await call(own, { suggestedName: 'a', content: new Uint8Array(64 * 1024 * 1024 + 1) })).toMatchObject({
+      ok: false,
+    })
     expect(await call(own, { suggestedName: 'a', content: new Uint8Array(16) })).toEqual(ok(null))
   })
 })

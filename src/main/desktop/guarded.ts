@@ -25,7 +25,8 @@ export function guarded(name: keyof DesktopContract, handler: CallHandler, log: 
       return fail('internal', 'This call was refused.')
     }
     const input = safeParse(desktopContract[name].input, sent[0])
-    if (sent.length !== 1 || !input.success) return fail('invalid-input', 'The input of this call is not what was agreed.')
+    if (sent.length !== 1 || !input.success)
+      return fail('invalid-input', 'The input of this call is not what was agreed.')
     try {
       return await handler(input.output, event.sender)
     } catch (error) {

@@ -12,7 +12,10 @@ import type { CallHandler } from './guarded'
 import { senderProblem } from './sender'
 
 export type DesktopHandlers = {
-  readonly [Name in keyof DesktopContract]: (input: InputOf<DesktopContract[Name]>, sender: WebContents) => Promise<Result<OutputOf<DesktopContract[Name]>, CodeOf<DesktopContract[Name]>>>
+  readonly [Name in keyof DesktopContract]: (
+    input: InputOf<DesktopContract[Name]>,
+    sender: WebContents,
+  ) => Promise<Result<OutputOf<DesktopContract[Name]>, CodeOf<DesktopContract[Name]>>>
 }
 
 /** @param connect hands a page its end of a connection to the console service */

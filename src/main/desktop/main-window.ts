@@ -33,7 +33,11 @@ export const backgroundColor = (): string => (nativeTheme.shouldUseDarkColors ? 
 function remember(window: BrowserWindow, state: WindowStateFile): void {
   let timer: NodeJS.Timeout | undefined
   const note = (): void => {
-    state.change({ bounds: window.getNormalBounds(), maximized: window.isMaximized(), zoomLevel: Math.max(-5, Math.min(5, window.webContents.getZoomLevel())) })
+    state.change({
+      bounds: window.getNormalBounds(),
+      maximized: window.isMaximized(),
+      zoomLevel: Math.max(-5, Math.min(5, window.webContents.getZoomLevel())),
+    })
   }
   const noteSoon = (): void => {
     note()
@@ -70,14 +74,27 @@ function reloadAfterCrash(window: BrowserWindow, { log, onCrash }: WindowSetting
 
 export function openWindow(settings: WindowSettings): BrowserWindow {
   const { state } = settings
-  const bounds = visibleBounds(state.state.bounds, screen.getAllDisplays().map((display) => display.workArea))
+  const bounds = visibleBounds(
+    state.state.bounds,
+    screen.getAllDisplays().map((display) => display.workArea),
+  )
   const window = new BrowserWindow({
     ...(bounds ?? { width: WINDOW_SIZE.width, height: WINDOW_SIZE.height }),
-    minWidth: WINDOW_SIZE.widthMin, minHeight: WINDOW_SIZE.heightMin,
-    show: false, title: 'Quorate', backgroundColor: backgroundColor(), autoHideMenuBar: true, icon: settings.icon,
+    minWidth: WINDOW_SIZE.widthMin,
+    minHeight: WINDOW_SIZE.heightMin,
+    show: false,
+    title: 'Quorate',
+    backgroundColor: backgroundColor(),
+    autoHideMenuBar: true,
+    icon: settings.icon,
     webPreferences: {
       preload: settings.preload,
-      sandbox: true, contextIsolation: true, nodeIntegration: false, webSecurity: true, webviewTag: false, spellcheck: false,
+      sandbox: true,
+      contextIsolation: true,
+      nodeIntegration: false,
+      webSecurity: true,
+      webviewTag: false,
+      spellcheck: false,
       // Compiled code is kept from the first run on, not from the third.
       v8CacheOptions: 'bypassHeatCheck',
       devTools: !isPackaged,
@@ -105,7 +122,11 @@ export function bringToFront(window: BrowserWindow): void {
 }
 
 /** Brings the window to the front, and tells its page what to show. */
-export function showIn(window: BrowserWindow, what: 'showCluster' | 'openLink', ...values: readonly (string | null)[]): void {
+export function showIn(
+  window: BrowserWindow,
+  what: 'showCluster' | 'openLink',
+  ...values: readonly (string | null)[]
+): void {
   bringToFront(window)
   const send = (): void => window.webContents.send(DESKTOP_CHANNELS[what], ...values)
   if (window.webContents.isLoading()) window.webContents.once('did-stop-loading', send)

@@ -1,4 +1,6 @@
-/** Notifications of the system, raised by the console service. A click shows the cluster or the incident they are about. */
+/**
+ * Notifications of the system, raised by the console service. A click shows the cluster or the incident they are about.
+ */
 import { Notification } from 'electron'
 import type { ToHost } from '../../contract/host'
 
@@ -11,7 +13,11 @@ const shown: Notification[] = []
 /** `onFailed`: the system refused it, as macOS does for an unsigned app. */
 export function notify(notice: Notice, onClick: () => void, onFailed: (error: string) => void): void {
   if (!Notification.isSupported()) return
-  const notification = new Notification({ title: notice.title, body: notice.body, urgency: notice.critical ? 'critical' : 'normal' })
+  const notification = new Notification({
+    title: notice.title,
+    body: notice.body,
+    urgency: notice.critical ? 'critical' : 'normal',
+  })
   notification.on('click', onClick)
   notification.on('failed', (_event, error) => onFailed(error))
   shown.push(notification)

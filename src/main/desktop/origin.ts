@@ -15,7 +15,13 @@ function parse(text: string): URL | null {
 /** Compared part by part: the origin of a URL of an own scheme is 'null' in Node, and a prefix proves nothing. */
 export function isAppUrl(text: string): boolean {
   const url = parse(text)
-  return url !== null && url.protocol === `${APP_SCHEME}:` && url.host === APP_HOST && url.username === '' && url.password === ''
+  return (
+    url !== null &&
+    url.protocol === `${APP_SCHEME}:` &&
+    url.host === APP_HOST &&
+    url.username === '' &&
+    url.password === ''
+  )
 }
 
 /** Whether a navigation stays on the very page that is shown: a reload, or another fragment of it. */

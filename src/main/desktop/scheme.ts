@@ -13,7 +13,10 @@ const NONCE_BYTES = 16
 /** Before `ready`. Nothing more than a page needs: no service workers, no bypass of the policy, no extensions. */
 export function registerAppScheme(): void {
   protocol.registerSchemesAsPrivileged([
-    { scheme: APP_SCHEME, privileges: { standard: true, secure: true, supportFetchAPI: true, corsEnabled: true, codeCache: true } },
+    {
+      scheme: APP_SCHEME,
+      privileges: { standard: true, secure: true, supportFetchAPI: true, corsEnabled: true, codeCache: true },
+    },
   ])
 }
 
@@ -21,10 +24,22 @@ async function respond(root: string, request: Request): Promise<Response> {
   const found = request.method === 'GET' || request.method === 'HEAD' ? fileFor(root, request.url) : undefined
   const nonce = randomBytes(NONCE_BYTES).toString('base64')
   const headers = { ...PAGE_HEADERS, 'Content-Security-Policy': contentSecurityPolicy(nonce) }
-  if (found === undefined) return new Response('Not found', { status: 404, headers: { ...headers, 'Content-Type': 'text/plain; charset=utf-8' } })
+  if (found === undefined)
+    return new Response('Not found', {
+      status: 404,
+      headers: { ...headers, 'Content-Type': 'text/plain; charset=utf-8' },
+    })
   const isPage = found.file.endsWith('.html')
-  const body = isPage ? pageWithNonce(await readFile(found.file, 'utf8'), nonce) : new Uint8Array(await readFile(found.file))
-  return new Response(body, { headers: { ...headers, 'Content-Type': found.contentType, 'Cache-Control': isPage ? 'no-store' : 'max-age=31536000, immutable' } })
+  const body = isPage
+    ? pageWithNonce(await readFile(found.file, 'utf8'), nonce)
+    : new Uint8Array(await readFile(found.file))
+  return new Response(body, {
+    headers: {
+      ...headers,
+      'Content-Type': found.contentType,
+      'Cache-Control': isPage ? 'no-store' : 'max-age=31536000, immutable',
+    },
+  })
 }
 
 /** @param folder where the built window lies */

@@ -4,7 +4,10 @@ import type { ErrorLog } from './error-log'
 
 /** Stores of Linux that protect nothing: their key is a constant of Chromium's source. */
 const WORTHLESS_BACKENDS: readonly string[] = ['basic_text', 'unknown']
-/** On Linux, Chromium marks with this prefix what it sealed with that constant. It falls back on it if the keyring fails. */
+/**
+ * On Linux, Chromium marks with this prefix what it sealed with that constant. It falls back on it if the keyring
+ * fails.
+ */
 const FALLBACK_PREFIX = 'v10'
 
 async function storeIsTrusted(): Promise<boolean> {
@@ -17,7 +20,9 @@ export async function seal(text: string, log: Pick<ErrorLog, 'write'>): Promise<
   try {
     if (!(await storeIsTrusted())) return null
     const sealed = await safeStorage.encryptStringAsync(text)
-    return process.platform === 'linux' && sealed.toString('latin1').startsWith(FALLBACK_PREFIX) ? null : sealed.toString('base64')
+    return process.platform === 'linux' && sealed.toString('latin1').startsWith(FALLBACK_PREFIX)
+      ? null
+      : sealed.toString('base64')
   } catch (error) {
     log.write('secret not sealed', error)
     return null
@@ -27,7 +32,9 @@ export async function seal(text: string, log: Pick<ErrorLog, 'write'>): Promise<
 /** null: the store has changed or is locked, and the person has to give the secret again. */
 export async function unseal(sealed: string, log: Pick<ErrorLog, 'write'>): Promise<string | null> {
   try {
-    return (await storeIsTrusted()) ? (await safeStorage.decryptStringAsync(Buffer.from(sealed, 'base64'))).result : null
+    return (await storeIsTrusted())
+      ? (await safeStorage.decryptStringAsync(Buffer.from(sealed, 'base64'))).result
+      : null
   } catch (error) {
     log.write('secret not unsealed', error)
     return null

@@ -15,7 +15,10 @@ function hardenSession(session: Session, log: ErrorLog): void {
     if (!granted) log.write('permission refused', permission)
     answer(granted)
   })
-  session.setPermissionCheckHandler((contents, permission) => PERMISSIONS_GRANTED.includes(permission) && contents !== null && isAppUrl(contents.getURL()))
+  session.setPermissionCheckHandler(
+    (contents, permission) =>
+      PERMISSIONS_GRANTED.includes(permission) && contents !== null && isAppUrl(contents.getURL()),
+  )
   session.setDevicePermissionHandler(() => false)
   session.setDisplayMediaRequestHandler((_request, answer) => answer({}))
   session.webRequest.onBeforeRequest((details, answer) => {
@@ -48,8 +51,8 @@ function hardenContents(contents: WebContents, log: ErrorLog): void {
 
 /** Before `ready`, so that nothing is ever made without it. */
 export function hardenEverything(log: ErrorLog): void {
-  // Started by root with Chromium's sandbox switched off, children with it would not start at all. Pages then still have
-  // sandboxed preload scripts, but not the operating system's walls; the start script says so.
+  // Started by root with Chromium's sandbox switched off, children with it would not start at all. Pages then still
+  // have sandboxed preload scripts, but not the operating system's walls; the start script says so.
   if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox()
   app.on('session-created', (session) => hardenSession(session, log))
   app.on('web-contents-created', (_event, contents) => hardenContents(contents, log))

@@ -8,7 +8,9 @@ export interface SenderFrame {
   readonly detached?: boolean
 }
 
-/** The reason to refuse, or null. A frame without a URL, a frame inside another and a foreign origin are all refused. */
+/**
+ * The reason to refuse, or null. A frame without a URL, a frame inside another and a foreign origin are all refused.
+ */
 export function senderProblem(frame: SenderFrame | null | undefined): string | null {
   if (frame === null || frame === undefined) return 'the frame is gone'
   if (frame.detached === true) return 'the frame is detached'

@@ -1,7 +1,9 @@
 /** `--report-start`: a package lets no debugger in, so it tells the times of its start itself, as one line of JSON. */
 import type { WebContents } from 'electron'
 
-/** Runs in the page, by the page's clock. Usable: the overview has drawn a quorate cluster, whose row names the leader. */
+/**
+ * Runs in the page, by the page's clock. Usable: the overview has drawn a quorate cluster, whose row names the leader.
+ */
 const WATCH = `new Promise((resolve) => {
   let shellAtMs
   const look = () => {

@@ -8,7 +8,9 @@ import { FIRST_STATE, WindowStateFile, parseWindowState, visibleBounds } from '.
 
 const temporary = (): string => {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'quorate-window-'))
-  onTestFinished(() => { rmSync(folder, { recursive: true, force: true }) })
+  onTestFinished(() => {
+    rmSync(folder, { recursive: true, force: true })
+  })
   return folder
 }
 const screen = { x: 0, y: 0, width: 1920, height: 1080 }
@@ -19,13 +21,25 @@ describe('where the window was', () => {
     const file = new WindowStateFile(folder)
     file.change({ bounds: { x: 10, y: 20, width: 800, height: 600 }, zoomLevel: 1.5, theme: 'dark' })
     file.save()
-    expect(new WindowStateFile(folder).state).toEqual({ bounds: { x: 10, y: 20, width: 800, height: 600 }, maximized: false, zoomLevel: 1.5, theme: 'dark' })
+    expect(new WindowStateFile(folder).state).toEqual({
+      bounds: { x: 10, y: 20, width: 800, height: 600 },
+      maximized: false,
+      zoomLevel: 1.5,
+      theme: 'dark',
+    })
     expect(statSync(path.join(folder, 'window.json')).mode & 0o777).toBe(0o600)
   })
 
   it('is forgotten where the file is missing, damaged or absurd', () => {
     expect(new WindowStateFile(temporary()).state).toEqual(FIRST_STATE)
-    for (const text of ['', '{', 'null', '[]', '{"bounds":{"x":0,"y":0,"width":1e9,"height":1},"maximized":false,"zoomLevel":0,"theme":"system"}']) expect(parseWindowState(text)).toEqual(FIRST_STATE)
+    for (const text of [
+      '',
+      '{',
+      'null',
+      '[]',
+      '{"bounds":{"x":0,"y":0,"width":1e9,"height":1},"maximized":false,"zoomLevel":0,"theme":"system"}',
+    ])
+      expect(parseWindowState(text)).toEqual(FIRST_STATE)
     fc.assert(fc.property(fc.json(), (text) => Object.keys(parseWindowState(text)).length === 4))
   })
 
@@ -44,7 +58,7 @@ describe('where the window was', () => {
 })
 
 describe('the error log', () => {
-  it('is its owner\'s, bounded, and never in the way', () => {
+  it("is its owner's, bounded, and never in the way", () => {
     const folder = temporary()
     const log = openErrorLog(folder, () => 'now')
     log.write('what', new Error('why'))

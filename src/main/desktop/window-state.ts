@@ -38,8 +38,11 @@ export function visibleBounds(bounds: Rectangle | null, screens: readonly Rectan
   if (bounds === null) return null
   const overlap = (from: number, length: number, otherFrom: number, otherLength: number): number =>
     Math.min(from + length, otherFrom + otherLength) - Math.max(from, otherFrom)
-  const visible = screens.some((screen) =>
-    overlap(bounds.x, bounds.width, screen.x, screen.width) >= VISIBLE_PIXELS_MIN && overlap(bounds.y, bounds.height, screen.y, screen.height) >= VISIBLE_PIXELS_MIN)
+  const visible = screens.some(
+    (screen) =>
+      overlap(bounds.x, bounds.width, screen.x, screen.width) >= VISIBLE_PIXELS_MIN &&
+      overlap(bounds.y, bounds.height, screen.y, screen.height) >= VISIBLE_PIXELS_MIN,
+  )
   return visible ? bounds : null
 }
 

@@ -3,12 +3,26 @@ import { expect, it } from 'vitest'
 import { roleOf, WITHOUT_PAGE } from '.'
 
 it('switches alone open the window', () => {
-  for (const argv of [[], ['--no-sandbox'], ['QUORATE://theory/cap?x=1 cluster destroy'], ['--data', 'serve'], ['--lang=zh-CN', '--data=x', '--no-sandbox-cluster']]) expect(roleOf(argv)).toEqual({ kind: 'window' })
+  for (const argv of [
+    [],
+    ['--no-sandbox'],
+    ['QUORATE://theory/cap?x=1 cluster destroy'],
+    ['--data', 'serve'],
+    ['--lang=zh-CN', '--data=x', '--no-sandbox-cluster'],
+  ])
+    expect(roleOf(argv)).toEqual({ kind: 'window' })
 })
 
 it('a command gets every word that was meant for it, so that a misplaced --data is refused and not dropped', () => {
-  for (const words of [['--help'], ['-V'], ['sandbox', 'status'], ['--data', 'x', 'cluster', 'delete'], ['data', 'lock', 'a', '--', 'b', '--no-sandbox', '--agent']]) {
-    for (const before of [[], ['--no-sandbox'], [...WITHOUT_PAGE, '--']]) expect(roleOf([...before, ...words])).toEqual({ kind: 'cli', words })
+  for (const words of [
+    ['--help'],
+    ['-V'],
+    ['sandbox', 'status'],
+    ['--data', 'x', 'cluster', 'delete'],
+    ['data', 'lock', 'a', '--', 'b', '--no-sandbox', '--agent'],
+  ]) {
+    for (const before of [[], ['--no-sandbox'], [...WITHOUT_PAGE, '--']])
+      expect(roleOf([...before, ...words])).toEqual({ kind: 'cli', words })
   }
 })
 

@@ -16,16 +16,22 @@ export function sameToken(given: string, token: string): boolean {
 
 export type Verdict = { readonly status: 200 } | { readonly status: 401 | 403; readonly reason: string }
 
-/** Judges the Host of a request, and its Origin where it has one. `host` is the address listened on. Beyond loopback the machine's names are not known, so any Host passes. */
+/**
+ * Judges the Host of a request, and its Origin where it has one. `host` is the address listened on. Beyond loopback the
+ * machine's names are not known, so any Host passes.
+ */
 export function guardRequests(host: string, port: number): (request: IncomingMessage) => Verdict {
   const hosts = new Set([host === '::1' ? '[::1]' : '127.0.0.1', 'localhost'].map((name) => `${name}:${port}`))
   const origins = new Set([...hosts].map((each) => `http://${each}`))
   const isOwn = (name: string): boolean => host === '0.0.0.0' || hosts.has(name.toLowerCase())
   return ({ headers, rawHeaders }) => {
-    if (countOf(rawHeaders, 'host') !== 1 || !headers.host || !isOwn(headers.host)) return { status: 403, reason: 'This server answers to its own loopback name only.' }
-    if (headers.origin !== undefined && !origins.has(headers.origin)) return { status: 403, reason: 'Other sites may not use this server.' }
+    if (countOf(rawHeaders, 'host') !== 1 || !headers.host || !isOwn(headers.host))
+      return { status: 403, reason: 'This server answers to its own loopback name only.' }
+    if (headers.origin !== undefined && !origins.has(headers.origin))
+      return { status: 403, reason: 'Other sites may not use this server.' }
     const site = headers['sec-fetch-site']
-    if (site === 'cross-site' && headers['sec-fetch-mode'] !== 'navigate') return { status: 403, reason: 'Other sites may not use this server.' }
+    if (site === 'cross-site' && headers['sec-fetch-mode'] !== 'navigate')
+      return { status: 403, reason: 'Other sites may not use this server.' }
     return { status: 200 }
   }
 }

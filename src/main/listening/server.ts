@@ -4,14 +4,20 @@ import type { AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
 
 /**
- * Connections that have not shown the token, pages and strangers alike. A newer one displaces the oldest, so strangers keep nobody out.
- * Each holds at most one request: 8 KiB of headers and 64 KiB of a body or a file. So this is the limit for what all of them hold.
+ * Connections that have not shown the token, pages and strangers alike. A newer one displaces the oldest, so strangers
+ * keep nobody out. Each holds at most one request: 8 KiB of headers and 64 KiB of a body or a file. So this is the
+ * limit for what all of them hold.
  */
 const UNPROVEN_MAX = 512
-/** Waiting to be accepted, at most: fewer than UNPROVEN_MAX, so that nobody is displaced before its request was read. */
+/**
+ * Waiting to be accepted, at most: fewer than UNPROVEN_MAX, so that nobody is displaced before its request was read.
+ */
 const BACKLOG = 256
 const UNPROVEN_LIMITS = {
-  headersTimeout: 5_000, requestTimeout: 10_000, keepAliveTimeout: 5_000, maxHeaderSize: 8_192,
+  headersTimeout: 5_000,
+  requestTimeout: 10_000,
+  keepAliveTimeout: 5_000,
+  maxHeaderSize: 8_192,
   /** How often the first two are looked at. */
   connectionsCheckingInterval: 1_000,
 } as const
@@ -32,16 +38,21 @@ export function listen(host: string, port: number): Promise<Listening | NodeJS.E
   server.timeout = IDLE_TIMEOUT_MS
   const unproven = displaceOldest(server)
   const answering = new WeakSet<Duplex>()
-  const onRequest = (listener: RequestListener): void => void server.on('request', (request, response) => {
-    const { socket } = request
-    // No client sends a second request before the first is answered, and each one that waits would hold memory.
-    if (answering.has(socket)) return void socket.destroy()
-    answering.add(socket)
-    response.once('close', () => answering.delete(socket))
-    listener(request, response)
-  })
+  const onRequest = (listener: RequestListener): void =>
+    void server.on('request', (request, response) => {
+      const { socket } = request
+      // No client sends a second request before the first is answered, and each one that waits would hold memory.
+      if (answering.has(socket)) return void socket.destroy()
+      answering.add(socket)
+      response.once('close', () => answering.delete(socket))
+      listener(request, response)
+    })
   return new Promise((resolve) => {
-    server.on('error', resolve).listen({ host, port, exclusive: true, backlog: BACKLOG }, () => resolve({ server, port: (server.address() as AddressInfo).port, unproven, onRequest }))
+    server
+      .on('error', resolve)
+      .listen({ host, port, exclusive: true, backlog: BACKLOG }, () =>
+        resolve({ server, port: (server.address() as AddressInfo).port, unproven, onRequest }),
+      )
   })
 }
 

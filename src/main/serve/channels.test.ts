@@ -2,7 +2,15 @@ import { MessageChannel } from 'node:worker_threads'
 import { EventEmitter, once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { describe, expect, it, vi } from 'vitest'
-import { channelPair, portChannel, socketChannel, webSocketChannel, type Channel, type PortLike, type WebSocketLike } from '../../wire/channel'
+import {
+  channelPair,
+  portChannel,
+  socketChannel,
+  webSocketChannel,
+  type Channel,
+  type PortLike,
+  type WebSocketLike,
+} from '../../wire/channel'
 
 /** Electron's MessagePortMain: events instead of values, and no addEventListener. */
 class MainPort extends EventEmitter {
@@ -22,7 +30,10 @@ const mainPorts = (): readonly [MainPort, MainPort] => {
   right.peer = left
   return [left, right]
 }
-const over = ([left, right]: readonly [PortLike, PortLike]): readonly [Channel, Channel] => [portChannel(left), portChannel(right)]
+const over = ([left, right]: readonly [PortLike, PortLike]): readonly [Channel, Channel] => [
+  portChannel(left),
+  portChannel(right),
+]
 const nodePorts = (): readonly [PortLike, PortLike] => {
   const { port1, port2 } = new MessageChannel()
   return [port1, port2] as unknown as readonly [PortLike, PortLike]
@@ -50,17 +61,20 @@ async function localSockets(): Promise<readonly [Channel, Channel]> {
   const server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
   const near = connect((server.address() as AddressInfo).port, '127.0.0.1')
-  const [far] = await once(server, 'connection') as [Socket]
+  const [far] = (await once(server, 'connection')) as [Socket]
   server.close()
   return [socketChannel(near), socketChannel(far)]
 }
 
 describe.each([
   ['in memory', channelPair],
-  ['over a WebSocket', () => {
-    const [left, right] = webSockets()
-    return [channelOver(left), channelOver(right)] as const
-  }],
+  [
+    'over a WebSocket',
+    () => {
+      const [left, right] = webSockets()
+      return [channelOver(left), channelOver(right)] as const
+    },
+  ],
   ['over a local socket', localSockets],
   ['over a DOM-like MessagePort', () => over(nodePorts())],
   ['over a MessagePortMain', () => over(mainPorts())],
@@ -105,7 +119,11 @@ describe.each([
     const [near, far] = await make()
     const ended = vi.fn()
     near.onClose(ended)
-    near.post({ toJSON: () => { throw new Error('neither cloned nor written') } })
+    near.post({
+      toJSON: () => {
+        throw new Error('neither cloned nor written')
+      },
+    })
     expect(ended).toHaveBeenCalledOnce()
     far.close()
   })

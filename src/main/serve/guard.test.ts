@@ -18,13 +18,28 @@ describe('the guard', () => {
     expect(Buffer.from(TOKEN, 'base64url')).toHaveLength(32)
     expect(newToken()).not.toBe(TOKEN)
     expect(sameToken(TOKEN, TOKEN)).toBe(true)
-    for (const wrong of ['', TOKEN.slice(1), `${TOKEN}A`, TOKEN.toLowerCase()]) expect(sameToken(wrong, TOKEN)).toBe(false)
+    for (const wrong of ['', TOKEN.slice(1), `${TOKEN}A`, TOKEN.toLowerCase()])
+      expect(sameToken(wrong, TOKEN)).toBe(false)
   })
 
   it('answers to its own names only', () => {
-    for (const host of ['127.0.0.1:8080', 'localhost:8080', 'LOCALHOST:8080']) expect(guard.request(request({ host })).status).toBe(200)
+    for (const host of ['127.0.0.1:8080', 'localhost:8080', 'LOCALHOST:8080'])
+      expect(guard.request(request({ host })).status).toBe(200)
     for (const host of ['[::1]:8080', 'localhost:8080']) expect(six.request(request({ host })).status).toBe(200)
-    const foreign = ['', '127.0.0.1', 'localhost', '127.0.0.1:80', '127.0.0.1:8080.evil.example', 'evil.example:8080', '127.1:8080', '0.0.0.0:8080', '[::1]:8080', 'user@127.0.0.1:8080', '127.0.0.1:8080/', '2130706433:8080']
+    const foreign = [
+      '',
+      '127.0.0.1',
+      'localhost',
+      '127.0.0.1:80',
+      '127.0.0.1:8080.evil.example',
+      'evil.example:8080',
+      '127.1:8080',
+      '0.0.0.0:8080',
+      '[::1]:8080',
+      'user@127.0.0.1:8080',
+      '127.0.0.1:8080/',
+      '2130706433:8080',
+    ]
     for (const host of foreign) expect(guard.request(request({ host })).status, host).toBe(403)
     expect(guard.request(request({})).status).toBe(403)
     expect(guard.request(request({ host: '127.0.0.1:8080' }, ['Host', 'evil.example'])).status).toBe(403)

@@ -1,7 +1,7 @@
 /**
  * Who may speak to the loopback server. A page of any web site can make a browser send requests to 127.0.0.1, by DNS
- * rebinding even with a readable answer: so the Host must be one of our own names, the Origin our own, and the WebSocket
- * needs the token of this run.
+ * rebinding even with a readable answer: so the Host must be one of our own names, the Origin our own, and the
+ * WebSocket needs the token of this run.
  */
 import type { IncomingMessage } from 'node:http'
 import { tokenOffered } from '../../contract/loopback'
@@ -24,7 +24,8 @@ export function createGuard(host: '127.0.0.1' | '::1', port: number, token: stri
       if (verdict.status !== 200) return verdict
       const offered = (incoming.headers['sec-websocket-protocol'] ?? '').split(',').map((each) => each.trim())
       const given = tokenOffered(offered)
-      if (given === null || !sameToken(given, token)) return { status: 401, reason: 'The token is missing or not of this run.' }
+      if (given === null || !sameToken(given, token))
+        return { status: 401, reason: 'The token is missing or not of this run.' }
       return { status: 200 }
     },
   }

@@ -22,19 +22,27 @@ const EXIT = { stopped: 0, failed: 1, usage: 2 } as const
 function readOptions(): ServeOptions | null {
   const { values } = parseArgs({
     options: {
-      port: { type: 'string', default: '0' }, data: { type: 'string' }, ipv6: { type: 'boolean' },
-      'no-sandbox-cluster': { type: 'boolean' }, help: { type: 'boolean', short: 'h' },
+      port: { type: 'string', default: '0' },
+      data: { type: 'string' },
+      ipv6: { type: 'boolean' },
+      'no-sandbox-cluster': { type: 'boolean' },
+      help: { type: 'boolean', short: 'h' },
     },
   })
   if (values.help) return null
-  if (!/^\d{1,5}$/.test(values.port) || Number(values.port) > 65_535) throw new Error(`--port ${values.port} is not a port; give a number from 0 to 65535.`)
+  if (!/^\d{1,5}$/.test(values.port) || Number(values.port) > 65_535)
+    throw new Error(`--port ${values.port} is not a port; give a number from 0 to 65535.`)
   return {
     dataDirectory: values.data ?? DEFAULT_DATA_DIRECTORY,
     version: readVersion(import.meta.dirname),
     port: Number(values.port),
     host: values.ipv6 ? '::1' : '127.0.0.1',
     firstCluster: !values['no-sandbox-cluster'],
-    log: { info: () => {}, warn: (text) => process.stderr.write(`${text}\n`), error: (text) => process.stderr.write(`${text}\n`) },
+    log: {
+      info: () => {},
+      warn: (text) => process.stderr.write(`${text}\n`),
+      error: (text) => process.stderr.write(`${text}\n`),
+    },
     nativeBinding: nativeBinding(),
   }
 }
@@ -69,7 +77,9 @@ async function main(): Promise<number | null> {
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
 
 process.on('unhandledRejection', (reason) => {
-  process.stderr.write(`Quorate ended because of an error that nothing expected: ${reason instanceof Error ? (reason.stack ?? reason.message) : String(reason)}\n`)
+  process.stderr.write(
+    `Quorate ended because of an error that nothing expected: ${reason instanceof Error ? (reason.stack ?? reason.message) : String(reason)}\n`,
+  )
   process.exit(EXIT.failed)
 })
 void main().then((code) => {

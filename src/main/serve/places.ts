@@ -14,7 +14,8 @@ export function builtPlaces(from: string = import.meta.dirname): BuiltPlaces | n
   let directory = from
   for (let level = 0; level < LEVELS_MAX; level += 1) {
     const agentEntry = path.join(directory, 'agent.js')
-    if (path.basename(directory) === 'main' && existsSync(agentEntry)) return { agentEntry, rendererDirectory: path.join(directory, '..', 'renderer') }
+    if (path.basename(directory) === 'main' && existsSync(agentEntry))
+      return { agentEntry, rendererDirectory: path.join(directory, '..', 'renderer') }
     directory = path.dirname(directory)
   }
   return null

@@ -41,9 +41,14 @@ export async function runServe(options: ServeOptions): Promise<Result<Serving, S
   if (!places) return fail('not-built', 'The build is missing: no agent.js was found.', 'Run `npm run build`.')
   const { dataDirectory, version, firstCluster, log, nativeBinding = null } = options
   const opened = await createConsole({
-    dataDirectory, version, firstCluster, log, nativeBinding,
+    dataDirectory,
+    version,
+    firstCluster,
+    log,
+    nativeBinding,
     transport: 'loopback',
-    forkAgent: childProcesses({ agentEntry: places.agentEntry, log }), programs: path.dirname(places.agentEntry),
+    forkAgent: childProcesses({ agentEntry: places.agentEntry, log }),
+    programs: path.dirname(places.agentEntry),
     secrets: MEMORY_ONLY,
     nowMs: Date.now,
     notify: ({ title, body }) => log.info(`${title}: ${body}`),
@@ -51,8 +56,11 @@ export async function runServe(options: ServeOptions): Promise<Result<Serving, S
   if (!opened.ok) return opened
   const console = opened.value
   const server = await startServer({
-    host: options.host ?? '127.0.0.1', port: options.port, rendererDirectory: places.rendererDirectory,
-    onChannel: (channel) => console.connect(channel), onMetrics: console.metrics.answer,
+    host: options.host ?? '127.0.0.1',
+    port: options.port,
+    rendererDirectory: places.rendererDirectory,
+    onChannel: (channel) => console.connect(channel),
+    onMetrics: console.metrics.answer,
     ...(options.token === undefined ? {} : { token: options.token }),
   })
   if (!server.ok) {
@@ -61,9 +69,14 @@ export async function runServe(options: ServeOptions): Promise<Result<Serving, S
   }
   const { port, url } = server.value
   const token = console.metrics.token()
-  const metrics = token.ok ? `Metrics are at ${new URL(METRICS_PATH, url).href}, with the bearer token in ${console.metrics.tokenFile}` : `Metrics are off. ${token.error.message}`
+  const metrics = token.ok
+    ? `Metrics are at ${new URL(METRICS_PATH, url).href}, with the bearer token in ${console.metrics.tokenFile}`
+    : `Metrics are off. ${token.error.message}`
   return ok({
-    console, port, url, greeting: `Quorate is at ${url}\n${metrics}\n`,
+    console,
+    port,
+    url,
+    greeting: `Quorate is at ${url}\n${metrics}\n`,
     stop: async () => {
       await Promise.all([server.value.close(), console.stop()])
     },

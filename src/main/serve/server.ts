@@ -49,7 +49,11 @@ const CLOSE_TIMEOUT_MS = 1_000
 export async function startServer(options: ServerOptions): Promise<Result<LoopbackServer, ListenCode>> {
   const root = realPath(options.rendererDirectory)
   if (root === null || staticFile(root, '/') === null) {
-    return fail('window-missing', `The window is not built: there is no index.html in ${options.rendererDirectory}.`, 'Run `npm run build`.')
+    return fail(
+      'window-missing',
+      `The window is not built: there is no index.html in ${options.rendererDirectory}.`,
+      'Run `npm run build`.',
+    )
   }
   const token = options.token ?? newToken()
   const listening = await listen(options.host, options.port)
@@ -58,7 +62,10 @@ export async function startServer(options: ServerOptions): Promise<Result<Loopba
   const guard = createGuard(options.host, port, token)
   const name = options.host === '::1' ? '[::1]' : options.host
   const sockets = new WebSocketServer({
-    noServer: true, maxPayload: WIRE_LIMITS.messageBytesMax, perMessageDeflate: false, clientTracking: true,
+    noServer: true,
+    maxPayload: WIRE_LIMITS.messageBytesMax,
+    perMessageDeflate: false,
+    clientTracking: true,
     handleProtocols: () => LOOPBACK_PROTOCOL,
   })
   onRequest((request, response) => {
@@ -78,11 +85,7 @@ export async function startServer(options: ServerOptions): Promise<Result<Loopba
       options.onChannel(webSocketChannel(webSocket))
     })
   })
-  return ok({
-    port,
-    url: `http://${name}:${port}/#${TOKEN_PARAMETER}=${token}`,
-    close: () => close(server, sockets),
-  })
+  return ok({ port, url: `http://${name}:${port}/#${TOKEN_PARAMETER}=${token}`, close: () => close(server, sockets) })
 }
 
 /** Ends the connection of a page that answers no pings: nothing else tells of a machine that sleeps or is cut off. */
@@ -107,13 +110,30 @@ function realPath(directory: string): string | null {
   }
 }
 
-async function notListening({ code, message }: NodeJS.ErrnoException, { host, port }: ServerOptions): Promise<Result<never, ListenCode>> {
-  if (code !== 'EADDRINUSE') return fail('listen-failed', `Quorate could not listen on ${host}:${port} (${code ?? message}).`, 'Choose another port with --port N.')
+async function notListening(
+  { code, message }: NodeJS.ErrnoException,
+  { host, port }: ServerOptions,
+): Promise<Result<never, ListenCode>> {
+  if (code !== 'EADDRINUSE')
+    return fail(
+      'listen-failed',
+      `Quorate could not listen on ${host}:${port} (${code ?? message}).`,
+      'Choose another port with --port N.',
+    )
   const owner = await portOwner(port)
-  return fail('port-in-use', `Port ${port} on ${host} is in use${owner === null ? '' : ` by ${owner}`}.`, 'End that process, or choose another port with --port N (0 takes a free one).')
+  return fail(
+    'port-in-use',
+    `Port ${port} on ${host} is in use${owner === null ? '' : ` by ${owner}`}.`,
+    'End that process, or choose another port with --port N (0 takes a free one).',
+  )
 }
 
-const REASONS: Readonly<Record<number, string>> = { 401: 'Unauthorized', 403: 'Forbidden', 404: 'Not Found', 503: 'Service Unavailable' }
+const REASONS: Readonly<Record<number, string>> = {
+  401: 'Unauthorized',
+  403: 'Forbidden',
+  404: 'Not Found',
+  503: 'Service Unavailable',
+}
 
 function refuse(socket: Duplex, status: number): void {
   socket.end(`HTTP/1.1 ${status} ${REASONS[status] ?? 'Error'}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`)
@@ -121,25 +141,51 @@ function refuse(socket: Duplex, status: number): void {
   setTimeout(() => socket.destroy(), CLOSE_TIMEOUT_MS).unref()
 }
 
-async function respond(request: IncomingMessage, response: ServerResponse, guard: Guard, root: string, socketOrigin: string): Promise<void> {
+async function respond(
+  request: IncomingMessage,
+  response: ServerResponse,
+  guard: Guard,
+  root: string,
+  socketOrigin: string,
+): Promise<void> {
   const nonce = randomBytes(NONCE_BYTES).toString('base64')
   const verdict = guard.request(request)
   // The Host has been checked before it gets into a header.
   const connect = verdict.status === 200 ? [socketOrigin] : []
-  const headers = { ...PAGE_HEADERS, 'Content-Security-Policy': contentSecurityPolicy(nonce, connect), 'X-Frame-Options': 'DENY' }
+  const headers = {
+    ...PAGE_HEADERS,
+    'Content-Security-Policy': contentSecurityPolicy(nonce, connect),
+    'X-Frame-Options': 'DENY',
+  }
   const plain = (status: number, text: string, more: Record<string, string> = {}): void => {
-    response.writeHead(status, { ...headers, ...more, 'Content-Type': 'text/plain; charset=utf-8', 'Cache-Control': 'no-store' }).end(`${text}\n`)
+    response
+      .writeHead(status, {
+        ...headers,
+        ...more,
+        'Content-Type': 'text/plain; charset=utf-8',
+        'Cache-Control': 'no-store',
+      })
+      .end(`${text}\n`)
   }
   if (verdict.status !== 200) return plain(verdict.status, verdict.reason)
-  if (request.method !== 'GET' && request.method !== 'HEAD') return plain(405, 'Only GET and HEAD are answered.', { Allow: 'GET, HEAD' })
-  if (request.url === LOOPBACK_SOCKET_PATH) return plain(426, 'This address is for WebSockets.', { Upgrade: 'websocket' })
+  if (request.method !== 'GET' && request.method !== 'HEAD')
+    return plain(405, 'Only GET and HEAD are answered.', { Allow: 'GET, HEAD' })
+  if (request.url === LOOPBACK_SOCKET_PATH)
+    return plain(426, 'This address is for WebSockets.', { Upgrade: 'websocket' })
   const found = staticFile(root, request.url ?? '')
   if (!found) return plain(404, 'Not found.')
   try {
-    const page = found.contentType.startsWith('text/html') ? Buffer.from(pageWithNonce(await readFile(found.file, 'utf8'), nonce)) : null
+    const page = found.contentType.startsWith('text/html')
+      ? Buffer.from(pageWithNonce(await readFile(found.file, 'utf8'), nonce))
+      : null
     const length = page?.length ?? (await stat(found.file)).size
     const caching = page ? 'no-store' : 'max-age=31536000, immutable'
-    response.writeHead(200, { ...headers, 'Content-Type': found.contentType, 'Content-Length': length, 'Cache-Control': caching })
+    response.writeHead(200, {
+      ...headers,
+      'Content-Type': found.contentType,
+      'Content-Length': length,
+      'Cache-Control': caching,
+    })
     if (request.method === 'HEAD' || page) response.end(request.method === 'HEAD' ? undefined : page)
     // Piece by piece: who asks and does not read holds no whole file.
     else await pipeline(createReadStream(found.file), response)

@@ -9,7 +9,9 @@ export interface StaticFile {
 }
 
 const TARGET_CHARACTERS_MAX = 512
-/** Names as the build writes them. Dots in front, backslashes, colons, percent signs and control characters are refused. */
+/**
+ * Names as the build writes them. Dots in front, backslashes, colons, percent signs and control characters are refused.
+ */
 const SEGMENT = /^[A-Za-z0-9_][A-Za-z0-9_.-]*$/
 
 /** `target` as it stands in the request line; `root` is a real path. Null: not found, whatever the reason. */

@@ -35,8 +35,14 @@ export interface RemoteProcess {
 export type Step = ReachStep
 
 /** How a step ended. `text` tells a good end; a failure has its own words. */
-export const stepOf = <Code extends string>(step: Step['step'], outcome: Result<unknown, Code>, text: string): ReachStep<Code> =>
-  outcome.ok ? { step, ok: true, code: null, text, hint: null } : { step, ok: false, code: outcome.error.code, text: outcome.error.message, hint: outcome.error.hint ?? null }
+export const stepOf = <Code extends string>(
+  step: Step['step'],
+  outcome: Result<unknown, Code>,
+  text: string,
+): ReachStep<Code> =>
+  outcome.ok
+    ? { step, ok: true, code: null, text, hint: null }
+    : { step, ok: false, code: outcome.error.code, text: outcome.error.message, hint: outcome.error.hint ?? null }
 
 /** Questions for the person at the console. The answer is null if nobody gives one. */
 export interface Questions {

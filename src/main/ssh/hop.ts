@@ -46,7 +46,8 @@ export class Hop {
   }
 
   private silence(): Failure<ReachCode> {
-    const message = this.connection === null ? `${this.name} has not answered yet.` : `${this.name} does not answer over SSH.`
+    const message =
+      this.connection === null ? `${this.name} has not answered yet.` : `${this.name} does not answer over SSH.`
     return { code: 'not-reached', message, hint: HINT }
   }
 

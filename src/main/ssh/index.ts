@@ -7,4 +7,13 @@ export { takeTurns } from './turns'
 export { within } from './within'
 export { stepOf } from './connection'
 export type { HostSettings } from './settings'
-export type { CommandsQuestion, Connection, NewKeyQuestion, Questions, RemoteProcess, SecretQuestion, Step, Transport } from './connection'
+export type {
+  CommandsQuestion,
+  Connection,
+  NewKeyQuestion,
+  Questions,
+  RemoteProcess,
+  SecretQuestion,
+  Step,
+  Transport,
+} from './connection'

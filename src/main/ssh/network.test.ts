@@ -20,7 +20,12 @@ async function cableTo(port: number): Promise<{ readonly port: number; readonly 
     for (const end of ends) end.destroy()
   })
   await new Promise<void>((resolve) => void cable.listen(0, '127.0.0.1', resolve))
-  return { port: (cable.address() as AddressInfo).port, pull: () => { for (const end of ends) end.unpipe().pause() } }
+  return {
+    port: (cable.address() as AddressInfo).port,
+    pull: () => {
+      for (const end of ends) end.unpipe().pause()
+    },
+  }
 }
 
 it('after sleep a connection that still answers goes on, and a dead one is made again', async () => {
@@ -50,7 +55,11 @@ it('hosts that are wanted at once are looked up in turn', async () => {
 
 it('a name with another HostKeyAlias does not get the open connection to the same address', async () => {
   const { settings } = await startTestServer()
-  const network = new Network({ config: null, questions: NOBODY, resolve: async (name) => ok(name === 'db1' ? settings : { ...settings, name, hostKeyAlias: name }) })
+  const network = new Network({
+    config: null,
+    questions: NOBODY,
+    resolve: async (name) => ok(name === 'db1' ? settings : { ...settings, name, hostKeyAlias: name }),
+  })
   onTestFinished(() => network.close())
   value(await network.connect('db1'))
   expect(await network.connect('db2')).toMatchObject({ error: { code: 'host-unknown' } })

@@ -1,4 +1,7 @@
-/** All connections of a console to hosts: one for each host, shared by whatever needs it, and through shared connections to the hosts before. */
+/**
+ * All connections of a console to hosts: one for each host, shared by whatever needs it, and through shared connections
+ * to the hosts before.
+ */
 import { connect as connectTcp } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { fail, ok, type Result } from '../../core/base'
@@ -18,7 +21,10 @@ export interface NetworkOptions {
   /** Returns what the SSH configuration says of a host. */
   readonly resolve: (name: string) => Promise<Result<HostSettings, ReachCode>>
   readonly questions: Questions
-  /** Keys of hosts that were never seen are trusted from now on, whatever the configuration says: the user has asked for it. */
+  /**
+   * Keys of hosts that were never seen are trusted from now on, whatever the configuration says: the user has asked for
+   * it.
+   */
   readonly acceptNew?: boolean
   /** Each step to each host, as it is taken. */
   readonly tell?: (host: string, step: Step, transport: Transport) => void
@@ -33,7 +39,10 @@ export class Network {
   /** Connections that wait for the one to their jump host. */
   private readonly waits = new Map<string, string>()
   /** What the SSH configuration said last. */
-  private readonly lookedUp = new Map<string, { readonly atMs: number; readonly settings: Promise<Result<HostSettings, ReachCode>> }>()
+  private readonly lookedUp = new Map<
+    string,
+    { readonly atMs: number; readonly settings: Promise<Result<HostSettings, ReachCode>> }
+  >()
   /** What only the system's `ssh` could do, by connection: it is not tried in vain again. */
   private readonly onlySsh = new Map<string, string>()
   /** Starting `ssh -G` and exchanging keys both block the process that answers the window. */
@@ -61,7 +70,10 @@ export class Network {
     return this.routes.get(name)?.isOpen === true
   }
 
-  /** Returns the first hop on the route to a host that does not answer within `ms`. Null if the host does, or was never tried. */
+  /**
+   * Returns the first hop on the route to a host that does not answer within `ms`. Null if the host does, or was never
+   * tried.
+   */
   async findBreak(name: string, ms: number): Promise<RouteBreak | null> {
     return (await this.routes.get(name)?.findBreak(ms)) ?? null
   }
@@ -73,18 +85,24 @@ export class Network {
     return dialled.ok ? dialled.value : null
   }
 
-  /** After sleep, or in another network: connections that no longer answer end, so that they are made again. Those that are being made have their own limits. */
+  /**
+   * After sleep, or in another network: connections that no longer answer end, so that they are made again. Those that
+   * are being made have their own limits.
+   */
   async check(): Promise<void> {
     this.checks += 1
-    await Promise.all([...this.connections.values()].map(async (each) => {
-      const reached = await Promise.race([each.reached, Promise.resolve(null)])
-      if (reached?.ok === true) await reached.value.check()
-    }))
+    await Promise.all(
+      [...this.connections.values()].map(async (each) => {
+        const reached = await Promise.race([each.reached, Promise.resolve(null)])
+        if (reached?.ok === true) await reached.value.check()
+      }),
+    )
   }
 
   close(): void {
     this.closed = true
-    for (const each of this.connections.values()) void each.reached.then((reached) => reached.ok && reached.value.close())
+    for (const each of this.connections.values())
+      void each.reached.then((reached) => reached.ok && reached.value.close())
   }
 
   /** Each look costs a process, and hosts behind one jump host all look it up. */
@@ -114,7 +132,12 @@ export class Network {
     return hop
   }
 
-  private async open(hop: Hop, settings: HostSettings, via: readonly string[], accepted: Buffer | null = null): Promise<Reached> {
+  private async open(
+    hop: Hop,
+    settings: HostSettings,
+    via: readonly string[],
+    accepted: Buffer | null = null,
+  ): Promise<Reached> {
     const tell = (step: Step): void => this.options.tell?.(settings.name, step, 'ssh2')
     if (this.closed) return fail('connection-lost', 'The console is ending.')
     const trust = await trustOf(settings, accepted)
@@ -136,7 +159,13 @@ export class Network {
     const refused: Buffer[] = []
     const onlySsh: string[] = []
     const reached = await connectBySsh2({
-      settings, stream: stream.value, trust: trust.value, questions: this.options.questions, refusedKey: (key) => void refused.push(key), onlySsh: (what) => void onlySsh.push(what), tell,
+      settings,
+      stream: stream.value,
+      trust: trust.value,
+      questions: this.options.questions,
+      refusedKey: (key) => void refused.push(key),
+      onlySsh: (what) => void onlySsh.push(what),
+      tell,
       furtherKeys: (...keys) => void this.learnFurther(settings, ...keys),
     })
     const [what] = onlySsh
@@ -150,20 +179,33 @@ export class Network {
   }
 
   /** The system's own `ssh` goes the whole way, and runs what the configuration says for each host on it. */
-  private async openBySystemSsh(hop: Hop, settings: HostSettings, via: readonly string[], needs: string): Promise<Reached> {
+  private async openBySystemSsh(
+    hop: Hop,
+    settings: HostSettings,
+    via: readonly string[],
+    needs: string,
+  ): Promise<Reached> {
     const { config, questions, acceptNew = false } = this.options
     const tell = (step: Step): void => this.options.tell?.(settings.name, step, 'ssh')
     const refused = (why: Result<never, ReachCode>): Reached => {
       tell(stepOf('connection', why, ''))
       return why
     }
-    if (process.platform === 'win32') return refused(fail('needs-system-ssh', `${settings.name} is set up with ${needs}, which Quorate cannot use on Windows.`, 'Reach it through ProxyJump and with a plain key, or run `quorate serve` on Linux or macOS.'))
+    if (process.platform === 'win32')
+      return refused(
+        fail(
+          'needs-system-ssh',
+          `${settings.name} is set up with ${needs}, which Quorate cannot use on Windows.`,
+          'Reach it through ProxyJump and with a plain key, or run `quorate serve` on Linux or macOS.',
+        ),
+      )
     tell(stepOf('name', ok(null), `The system's own ssh connects, because of ${needs}.`))
     const jumps = await this.hostsBefore(settings, via)
     if (!jumps.ok) return refused(jumps)
     const allowed = await askForCommands([settings.name, ...jumps.value.map(({ name }) => name)], config, questions)
     if (!allowed.ok) return refused(allowed)
-    // `ssh` takes no option for its jump hosts. What is said beforehand of new keys holds for them too, so they are met first.
+    // `ssh` takes no option for its jump hosts. What is said beforehand of new keys holds for them too, so they are met
+    // first.
     const met = acceptNew && via.length > 0 ? await this.jump(hop, settings, via) : null
     if (met?.ok === false) return met
     const { connectBySystemSsh } = await import('./transport/system/master')
@@ -171,29 +213,58 @@ export class Network {
   }
 
   /** The last jump host comes first. */
-  private async hostsBefore(settings: HostSettings, via: readonly string[], seen: readonly string[] = []): Promise<Result<readonly HostSettings[], ReachCode>> {
+  private async hostsBefore(
+    settings: HostSettings,
+    via: readonly string[],
+    seen: readonly string[] = [],
+  ): Promise<Result<readonly HostSettings[], ReachCode>> {
     const last = via.at(-1)
     if (last === undefined) return ok([])
     if (seen.includes(last)) return circle(settings)
     const jump = await this.lookUp(last)
-    const before = jump.ok ? await this.hostsBefore(jump.value, via.length > 1 ? via.slice(0, -1) : jump.value.via, [...seen, last]) : jump
+    const before = jump.ok
+      ? await this.hostsBefore(jump.value, via.length > 1 ? via.slice(0, -1) : jump.value.via, [...seen, last])
+      : jump
     return jump.ok && before.ok ? ok([jump.value, ...before.value]) : before
   }
 
-  /** A new key is asked about while no connection waits, so that no deadline runs. Then the host has to show it again. */
+  /**
+   * A new key is asked about while no connection waits, so that no deadline runs. Then the host has to show it again.
+   */
   private async learn(settings: HostSettings, key: Buffer): Promise<boolean> {
     const [file] = settings.userKnownHostsFiles
     const { strictHostKeyChecking: strict, hashKnownHosts: hashed, name, user, address, port, via } = settings
     const { acceptNew = false, questions } = this.options
     if (file === undefined || (strict === 'yes' && !acceptNew)) return false
-    const mayTrust = acceptNew || strict !== 'ask' || (await questions.newKey({ host: name, user, address, port, via, type: keyType(key) ?? 'unknown', fingerprint: fingerprint(key), file }))
+    const mayTrust =
+      acceptNew ||
+      strict !== 'ask' ||
+      (await questions.newKey({
+        host: name,
+        user,
+        address,
+        port,
+        via,
+        type: keyType(key) ?? 'unknown',
+        fingerprint: fingerprint(key),
+        file,
+      }))
     if (mayTrust) await rememberKey(file, settings, key, { hashed })
     return mayTrust
   }
 
   private async learnFurther(settings: HostSettings, shown: Buffer, proved: readonly Buffer[]): Promise<void> {
     const added = settings.updateHostKeys ? await rememberFurtherKeys(settings, shown, proved) : 0
-    if (added > 0) this.options.tell?.(settings.name, stepOf('host-key', ok(null), `The host proved ${added} further ${added === 1 ? 'key' : 'keys'}, now known too.`), 'ssh2')
+    if (added > 0)
+      this.options.tell?.(
+        settings.name,
+        stepOf(
+          'host-key',
+          ok(null),
+          `The host proved ${added} further ${added === 1 ? 'key' : 'keys'}, now known too.`,
+        ),
+        'ssh2',
+      )
   }
 
   /** Connects to the last jump host: through those before it or, if there are none, as its own configuration says. */
@@ -214,27 +285,55 @@ export class Network {
   }
 }
 
-/** Returns what only the system's own `ssh` can do for this host; null: nothing. Windows has no such `ssh`, and there the host may have a plain key too. */
-function whatNeedsSystemSsh({ proxyCommand, needsSystemSsh }: HostSettings, via: readonly string[], { needsCertificate }: HostTrust): string | null {
+/**
+ * Returns what only the system's own `ssh` can do for this host; null: nothing. Windows has no such `ssh`, and there
+ * the host may have a plain key too.
+ */
+function whatNeedsSystemSsh(
+  { proxyCommand, needsSystemSsh }: HostSettings,
+  via: readonly string[],
+  { needsCertificate }: HostTrust,
+): string | null {
   if (proxyCommand !== null && via.length === 0) return 'ProxyCommand'
-  return needsSystemSsh ?? (needsCertificate && process.platform !== 'win32' ? 'a certificate authority in known_hosts' : null)
+  return (
+    needsSystemSsh ??
+    (needsCertificate && process.platform !== 'win32' ? 'a certificate authority in known_hosts' : null)
+  )
 }
 
 /** Two names share a connection only if the same known keys would be asked about the host. */
-const keyOf = ({ user, address, port, proxyCommand, hostKeyAlias, userKnownHostsFiles, globalKnownHostsFiles }: HostSettings, via: readonly string[]): string =>
+const keyOf = (
+  { user, address, port, proxyCommand, hostKeyAlias, userKnownHostsFiles, globalKnownHostsFiles }: HostSettings,
+  via: readonly string[],
+): string =>
   JSON.stringify([user, address, port, via, proxyCommand, hostKeyAlias, userKnownHostsFiles, globalKnownHostsFiles])
 
-const circle = ({ name }: HostSettings): ReturnType<typeof fail<ReachCode>> => fail('config-unreadable', `The way to ${name} leads in a circle.`, 'Correct ProxyJump in your SSH configuration.')
+const circle = ({ name }: HostSettings): ReturnType<typeof fail<ReachCode>> =>
+  fail('config-unreadable', `The way to ${name} leads in a circle.`, 'Correct ProxyJump in your SSH configuration.')
 
-const wayTo = ({ name, user, address, port, via }: HostSettings): string => `${name} is ${user}@${address} port ${port}${via.length === 0 ? '' : `, through ${via.join(' and ')}`}.`
+const wayTo = ({ name, user, address, port, via }: HostSettings): string =>
+  `${name} is ${user}@${address} port ${port}${via.length === 0 ? '' : `, through ${via.join(' and ')}`}.`
 
-async function dialThrough(connection: Connection, jump: string, { name, address, port }: HostSettings): Promise<Result<Duplex, ReachCode>> {
+async function dialThrough(
+  connection: Connection,
+  jump: string,
+  { name, address, port }: HostSettings,
+): Promise<Result<Duplex, ReachCode>> {
   const dialled = await connection.dial({ host: address, port })
-  return dialled.ok ? dialled : fail('not-reached', `${jump} could not connect to ${name} (${address} port ${port}): ${dialled.error.message}`, `Check that ${name} runs, and that ${jump} may reach it.`)
+  return dialled.ok
+    ? dialled
+    : fail(
+        'not-reached',
+        `${jump} could not connect to ${name} (${address} port ${port}): ${dialled.error.message}`,
+        `Check that ${name} runs, and that ${jump} may reach it.`,
+      )
 }
 
 /** Nothing in the configuration says where the host is, and its name stands for no address. */
-const notFoundHint = ({ name, address }: HostSettings, hint: string): string => (name === address ? `Your SSH configuration has no host ${name}, and it is no known address: check the spelling, or see \`quorate hosts\`.` : hint)
+const notFoundHint = ({ name, address }: HostSettings, hint: string): string =>
+  name === address
+    ? `Your SSH configuration has no host ${name}, and it is no known address: check the spelling, or see \`quorate hosts\`.`
+    : hint
 
 const HINT: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'The host answers, but nothing listens on this port: check the port, and that the SSH server runs.',
@@ -248,9 +347,20 @@ function dialDirectly(settings: HostSettings): Promise<Result<Duplex, ReachCode>
     const socket = connectTcp({ host: address, port, noDelay: true })
     const give = (why: string, code = ''): void => {
       socket.destroy()
-      resolve(fail(code === 'ENOTFOUND' ? 'host-not-found' : 'not-reached', `${name} (${address} port ${port}) was not reached: ${why}.`, code === 'ENOTFOUND' || code === 'EAI_AGAIN' ? notFoundHint(settings, HINT[code] ?? '') : (HINT[code] ?? 'Check that the host runs, and that you are in the right network or VPN.')))
+      resolve(
+        fail(
+          code === 'ENOTFOUND' ? 'host-not-found' : 'not-reached',
+          `${name} (${address} port ${port}) was not reached: ${why}.`,
+          code === 'ENOTFOUND' || code === 'EAI_AGAIN'
+            ? notFoundHint(settings, HINT[code] ?? '')
+            : (HINT[code] ?? 'Check that the host runs, and that you are in the right network or VPN.'),
+        ),
+      )
     }
-    const timer = setTimeout(() => give(`no answer within ${SSH_LIMITS.connectTimeoutMs / 1000} s`), SSH_LIMITS.connectTimeoutMs)
+    const timer = setTimeout(
+      () => give(`no answer within ${SSH_LIMITS.connectTimeoutMs / 1000} s`),
+      SSH_LIMITS.connectTimeoutMs,
+    )
     socket.once('error', (error: NodeJS.ErrnoException) => {
       clearTimeout(timer)
       give(error.code ?? error.message, error.code)

@@ -6,11 +6,13 @@ export interface HostSettings {
   readonly address: string
   readonly port: number
   readonly user: string
-  /** Jump hosts from near to far, each `[user@]name[:port]`. Their own settings are looked up by name, as for any host. */
+  /**
+   * Jump hosts from near to far, each `[user@]name[:port]`. Their own settings are looked up by name, as for any host.
+   */
   readonly via: readonly string[]
   /**
-   * A command that stands for the connection, with its tokens expanded. OpenSSH gives it to the user's shell, with `exec` in front. It runs only if the
-   * user agreed to it.
+   * A command that stands for the connection, with its tokens expanded. OpenSSH gives it to the user's shell, with
+   * `exec` in front. It runs only if the user agreed to it.
    */
   readonly proxyCommand: string | null
   /** The name under which the host's key is remembered, in place of its address. */
@@ -32,6 +34,9 @@ export interface HostSettings {
   readonly updateHostKeys: boolean
   /** The configuration has its own list of algorithms for the host. Only then may the system's `ssh` use a weak one. */
   readonly namesAlgorithms: boolean
-  /** Why only the system's own `ssh` can connect, as an option's name: `GSSAPIAuthentication`, `PKCS11Provider`. Null: nothing needs it. */
+  /**
+   * Why only the system's own `ssh` can connect, as an option's name: `GSSAPIAuthentication`, `PKCS11Provider`. Null:
+   * nothing needs it.
+   */
   readonly needsSystemSsh: string | null
 }

@@ -4,13 +4,26 @@ import { expect, it } from 'vitest'
 import { quoted, SHELL_COMMAND, scriptLine } from './shell'
 
 /** As the server of a host runs it: by the user's own shell. */
-const runs = (script: string, input = ''): string => execFileSync('/bin/sh', ['-c', SHELL_COMMAND], { input: scriptLine(script) + input, encoding: 'utf8' })
+const runs = (script: string, input = ''): string =>
+  execFileSync('/bin/sh', ['-c', SHELL_COMMAND], { input: scriptLine(script) + input, encoding: 'utf8' })
 
 it.skipIf(process.platform === 'win32')('a shell gets every word as it was given, whatever it holds', () => {
-  const word = fc.oneof(fc.string({ unit: 'binary' }), fc.constantFrom('', '\\', '\\n', "'", '%s', '$(id)', '`id`', '-n', 'two\nlines', ' spaces ', '!!')).filter((text) => !text.includes('\0'))
-  fc.assert(fc.property(fc.array(word, { minLength: 500, maxLength: 500 }), (words) => {
-    expect(runs(`printf '%s\\0' ${words.map(quoted).join(' ')}`).split('\0').slice(0, -1)).toEqual(words)
-  }), { numRuns: 20 })
+  const word = fc
+    .oneof(
+      fc.string({ unit: 'binary' }),
+      fc.constantFrom('', '\\', '\\n', "'", '%s', '$(id)', '`id`', '-n', 'two\nlines', ' spaces ', '!!'),
+    )
+    .filter((text) => !text.includes('\0'))
+  fc.assert(
+    fc.property(fc.array(word, { minLength: 500, maxLength: 500 }), (words) => {
+      expect(
+        runs(`printf '%s\\0' ${words.map(quoted).join(' ')}`)
+          .split('\0')
+          .slice(0, -1),
+      ).toEqual(words)
+    }),
+    { numRuns: 20 },
+  )
 })
 
 it.skipIf(process.platform === 'win32')('what follows the script is left for the script to read', () => {

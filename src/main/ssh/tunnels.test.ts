@@ -17,10 +17,14 @@ const server = createServer((socket) => socket.pipe(socket))
 let folder = ''
 let answers: Result<Pick<Connection, 'dial'>, ReachCode>
 let tries = 0
-const network = { checks: 0, findBreak: () => Promise.resolve(null), connect: () => {
-  tries += 1
-  return Promise.resolve(answers as Result<Connection, ReachCode>)
-} }
+const network = {
+  checks: 0,
+  findBreak: () => Promise.resolve(null),
+  connect: () => {
+    tries += 1
+    return Promise.resolve(answers as Result<Connection, ReachCode>)
+  },
+}
 
 beforeEach(async () => {
   folder = mkdtempSync(path.join(os.tmpdir(), 'quorate-tunnels-test-'))
@@ -94,7 +98,10 @@ describe.skipIf(process.platform === 'win32')('a tunnel', () => {
     const tunnel = open()
     const dead = path.join(folder, 'quorate-tunnel-killed')
     mkdirSync(dead)
-    spawnSync(process.execPath, ['-e', `require('net').createServer().listen(${JSON.stringify(path.join(dead, 'socket'))}, () => process.kill(process.pid, 'SIGKILL'))`])
+    spawnSync(process.execPath, [
+      '-e',
+      `require('net').createServer().listen(${JSON.stringify(path.join(dead, 'socket'))}, () => process.kill(process.pid, 'SIGKILL'))`,
+    ])
     expect(existsSync(path.join(dead, 'socket'))).toBe(true)
     removeDeadTunnels()
     await vi.waitFor(() => expect(existsSync(dead)).toBe(false))

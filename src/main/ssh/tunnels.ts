@@ -1,6 +1,7 @@
 /**
- * Addresses that only a host can reach, as socket files of this machine: a connection to the file leads through the host to the address. This
- * is for programs that take no ready stream. No port is opened, and nobody but the user may enter the folder.
+ * Addresses that only a host can reach, as socket files of this machine: a connection to the file leads through the
+ * host to the address. This is for programs that take no ready stream. No port is opened, and nobody but the user may
+ * enter the folder.
  */
 import { chmodSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { connect as connectTo, createServer, type Socket } from 'node:net'
@@ -20,7 +21,11 @@ const LIMITS = {
 const FOLDER = 'quorate-tunnel-'
 const FILE = 'socket'
 
-const NO_FILES = fail('no-socket-files', 'On Windows, clusters cannot be reached through another host.', 'Run `quorate serve` on Linux or macOS, and open its page here.')
+const NO_FILES = fail(
+  'no-socket-files',
+  'On Windows, clusters cannot be reached through another host.',
+  'Run `quorate serve` on Linux or macOS, and open its page here.',
+)
 
 export interface TunnelFailure extends Failure<ReachCode> {
   /** The host answers; the address behind it does not. */
@@ -48,7 +53,12 @@ export class Tunnels {
   private reaching: Promise<Result<Connection, ReachCode>> | null = null
   /** From then on a connection that is being fetched is no sign of trouble. */
   private wasReached = false
-  private failed: { readonly error: Failure<ReachCode>; readonly pauseMs: number; readonly untilMs: number; readonly checks: number } | null = null
+  private failed: {
+    readonly error: Failure<ReachCode>
+    readonly pauseMs: number
+    readonly untilMs: number
+    readonly checks: number
+  } | null = null
 
   constructor(network: Routes, host: string) {
     this.network = network
@@ -58,12 +68,19 @@ export class Tunnels {
   /** Why the host is not reached. */
   private get failure(): Failure<ReachCode> | null {
     if (this.failed !== null) return this.failed.error
-    return this.reaching === null || this.wasReached ? null : { code: 'not-reached', message: `${this.host} has not answered yet.`, hint: 'The connection to it is being made.' }
+    return this.reaching === null || this.wasReached
+      ? null
+      : {
+          code: 'not-reached',
+          message: `${this.host} has not answered yet.`,
+          hint: 'The connection to it is being made.',
+        }
   }
 
   /** Connects to the host, or gives the connection that is there. */
   reach(): Promise<Result<Connection, ReachCode>> {
-    if (this.failed !== null && performance.now() < this.failed.untilMs && this.failed.checks === this.network.checks) return Promise.resolve({ ok: false, error: this.failed.error })
+    if (this.failed !== null && performance.now() < this.failed.untilMs && this.failed.checks === this.network.checks)
+      return Promise.resolve({ ok: false, error: this.failed.error })
     this.reaching ??= this.connect().finally(() => void (this.reaching = null))
     return this.reaching
   }
@@ -93,21 +110,39 @@ export class Tunnels {
     }
     const { file, close } = listening.ok ? listening.value : { file: '', close: () => undefined }
     const findBreak = (ms: number): Promise<RouteBreak | null> => this.network.findBreak(this.host, ms)
-    return { via: this.host, file, dial, findBreak, close, get failure() { return failure() } }
+    return {
+      via: this.host,
+      file,
+      dial,
+      findBreak,
+      close,
+      get failure() {
+        return failure()
+      },
+    }
   }
 }
 
-function listen(dial: () => Promise<Result<Duplex>>): Result<{ readonly file: string; readonly close: () => void }, 'no-socket-files'> {
+function listen(
+  dial: () => Promise<Result<Duplex>>,
+): Result<{ readonly file: string; readonly close: () => void }, 'no-socket-files'> {
   const place = placeForFolders()
   try {
     const folder = mkdtempSync(path.join(place, FOLDER))
     const stop = listenAt(path.join(folder, FILE), dial)
-    return ok({ file: path.join(folder, FILE), close: () => {
-      stop()
-      rmSync(folder, { recursive: true, force: true })
-    } })
+    return ok({
+      file: path.join(folder, FILE),
+      close: () => {
+        stop()
+        rmSync(folder, { recursive: true, force: true })
+      },
+    })
   } catch (error) {
-    return fail('no-socket-files', `No socket file can be made in ${place}: ${(error as Error).message}.`, 'Make room there, or name another folder in TMPDIR.')
+    return fail(
+      'no-socket-files',
+      `No socket file can be made in ${place}: ${(error as Error).message}.`,
+      'Make room there, or name another folder in TMPDIR.',
+    )
   }
 }
 
@@ -150,6 +185,10 @@ export function removeDeadTunnels(): void {
   const place = placeForFolders()
   for (const name of namesIn(place).filter((each) => each.startsWith(FOLDER))) {
     const socket = connectTo(path.join(place, name, FILE), () => socket.destroy())
-    socket.on('error', (error: NodeJS.ErrnoException) => void (error.code === 'ECONNREFUSED' && rmSync(path.join(place, name), { recursive: true, force: true })))
+    socket.on(
+      'error',
+      (error: NodeJS.ErrnoException) =>
+        void (error.code === 'ECONNREFUSED' && rmSync(path.join(place, name), { recursive: true, force: true })),
+    )
   }
 }

@@ -12,7 +12,9 @@ test('what a member is accused of without proof is told, newest word only, until
   accusations.add('n1', 'n1 proposed two different batches at view 3, sequence 19')
   expect(accusations.alarms().map(({ about }) => about)).toEqual(['n1', 'n2'])
   nowMs += 1
-  expect(accusations.alarms()).toEqual([{ code: 'misbehaviour', about: 'n1', text: 'n1 proposed two different batches at view 3, sequence 19' }])
+  expect(accusations.alarms()).toEqual([
+    { code: 'misbehaviour', about: 'n1', text: 'n1 proposed two different batches at view 3, sequence 19' },
+  ])
 })
 
 test('a proof is told for ever, over a restart too, until the member is trusted again', () => {

@@ -6,18 +6,27 @@ import { openConsoleChannel } from './console-channel'
 class Port extends EventEmitter {
   readonly posted: unknown[] = []
   started = false
-  start(): void { this.started = true }
-  postMessage(message: unknown): void { this.posted.push(message) }
+  start(): void {
+    this.started = true
+  }
+  postMessage(message: unknown): void {
+    this.posted.push(message)
+  }
 }
 
-afterEach(() => { Reflect.deleteProperty(process, 'parentPort') })
+afterEach(() => {
+  Reflect.deleteProperty(process, 'parentPort')
+})
 
 function underElectron() {
   const parent = new EventEmitter()
   Reflect.set(process, 'parentPort', parent)
   const messages: unknown[] = []
   const closed: string[] = []
-  const channel = openConsoleChannel({ onMessage: (message) => messages.push(message), onClose: (why) => closed.push(why) })
+  const channel = openConsoleChannel({
+    onMessage: (message) => messages.push(message),
+    onClose: (why) => closed.push(why),
+  })
   return { parent, messages, closed, channel }
 }
 

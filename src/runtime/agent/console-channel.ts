@@ -23,7 +23,10 @@ interface PortLike {
 }
 
 interface ParentPortLike {
-  once(event: 'message', listener: (event: { readonly data: unknown; readonly ports: readonly PortLike[] }) => void): unknown
+  once(
+    event: 'message',
+    listener: (event: { readonly data: unknown; readonly ports: readonly PortLike[] }) => void,
+  ): unknown
 }
 
 export function openConsoleChannel(handlers: ChannelHandlers): ConsoleChannel {
@@ -40,17 +43,31 @@ function overPort(parent: ParentPortLike, handlers: ChannelHandlers): ConsoleCha
   const early: FromAgent[] = []
   parent.once('message', (event) => {
     const [first] = event.ports
-    if (first === undefined) { handlers.onClose('the first message brought no port'); return }
+    if (first === undefined) {
+      handlers.onClose('the first message brought no port')
+      return
+    }
     port = first
-    first.on('message', ({ data }) => { handlers.onMessage(data) })
-    first.on('close', () => { handlers.onClose('the channel to the console closed') })
+    first.on('message', ({ data }) => {
+      handlers.onMessage(data)
+    })
+    first.on('close', () => {
+      handlers.onClose('the channel to the console closed')
+    })
     first.start()
     for (const message of early.splice(0)) first.postMessage(message)
   })
   return {
-    send: (message) => { if (port) port.postMessage(message); else early.push(message) },
+    send: (message) => {
+      if (port) port.postMessage(message)
+      else early.push(message)
+    },
     // A posted message is handed to the system within this turn; one more turn lets it leave.
-    flush: (flushed) => { setImmediate(() => { setImmediate(flushed) }) },
+    flush: (flushed) => {
+      setImmediate(() => {
+        setImmediate(flushed)
+      })
+    },
   }
 }
 
@@ -64,13 +81,25 @@ function overLines(handlers: ChannelHandlers): ConsoleChannel {
     for (const line of lines) if (line.length > 0) receiveLine(line, handlers)
     if (rest.length > AGENT_LIMITS.lineBytesMax) handlers.onClose('a message is too long')
   })
-  stdin.on('end', () => { handlers.onClose('standard input closed') })
-  stdin.on('error', () => { handlers.onClose('standard input failed') })
+  stdin.on('end', () => {
+    handlers.onClose('standard input closed')
+  })
+  stdin.on('error', () => {
+    handlers.onClose('standard input failed')
+  })
   // Nobody reads any more: standard input closes as well, or has.
-  stdout.on('error', () => { handlers.onClose('standard output closed') })
+  stdout.on('error', () => {
+    handlers.onClose('standard output closed')
+  })
   return {
-    send: (message) => { stdout.write(`${toJson(message)}\n`) },
-    flush: (flushed) => { stdout.write('', () => { flushed() }) },
+    send: (message) => {
+      stdout.write(`${toJson(message)}\n`)
+    },
+    flush: (flushed) => {
+      stdout.write('', () => {
+        flushed()
+      })
+    },
   }
 }
 

@@ -1,7 +1,15 @@
-/** The groups of one process. Each has a driver and a log of its own; they share the transport and the ticks (ADR 22). */
+/**
+ * The groups of one process. Each has a driver and a log of its own; they share the transport and the ticks (ADR 22).
+ */
 import { present } from '../../core/base'
 import type { ControlOutcome } from '../../core/machine'
-import { ALARM_CODES, type Alarm, type GroupObservation, type MemberClaim, type NodeObservation } from '../../core/observation'
+import {
+  ALARM_CODES,
+  type Alarm,
+  type GroupObservation,
+  type MemberClaim,
+  type NodeObservation,
+} from '../../core/observation'
 import type { GroupControl } from '../../contract/agent'
 import type { Driver } from '../driver'
 import type { Wal } from '../wal'
@@ -89,7 +97,8 @@ export class Groups implements NodeGroups {
   }
 
   control({ control, group }: GroupControl, done: (outcome: ControlOutcome) => void): void {
-    if (control.kind === 'change-table' || typeof group === 'number') return done({ kind: 'refused', code: 'not-supported', message: 'This cluster has no shards.' })
+    if (control.kind === 'change-table' || typeof group === 'number')
+      return done({ kind: 'refused', code: 'not-supported', message: 'This cluster has no shards.' })
     const asked = this.get(GROUP[group ?? 'data'])
     if (asked) asked.driver.control(control, done)
     else done({ kind: 'not-leader', leaderId: null })
@@ -140,6 +149,11 @@ export class Groups implements NodeGroups {
   alarms(): readonly Alarm[] {
     const last = this.lastUnknown
     if (last === null || this.nowMs() - last.atMs > AGENT_PROCESS_LIMITS.unknownGroupAlarmMs) return []
-    return [{ code: ALARM_CODES.unknownGroup, text: `${last.from} sends frames of group ${last.number}, which this member does not run. Check that both run the same version.` }]
+    return [
+      {
+        code: ALARM_CODES.unknownGroup,
+        text: `${last.from} sends frames of group ${last.number}, which this member does not run. Check that both run the same version.`,
+      },
+    ]
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Latencies in buckets of bounded relative error, after HdrHistogram: 64 buckets to each doubling, so a percentile is off
- * by less than 1.6 %. From 1 microsecond to over 19 hours; the maximum is exact.
+ * Latencies in buckets of bounded relative error, after HdrHistogram: 64 buckets to each doubling, so a percentile is
+ * off by less than 1.6 %. From 1 microsecond to over 19 hours; the maximum is exact.
  */
 const SUB_BITS = 6
 const SUB = 1 << SUB_BITS

@@ -41,14 +41,29 @@ export class LoadGenerator {
   private readonly timers: NodeJS.Timeout[]
   private stopped = false
 
-  constructor({ members, protocol, isSharded, settings }: LoadStart, credentials: Credentials, signCommand: SignCommand | null, onSample: (sample: LoadSample) => void) {
-    this.cluster = connectCluster({ credentials, members, protocol, isSharded, ...(signCommand === null ? {} : { signCommand }) })
+  constructor(
+    { members, protocol, isSharded, settings }: LoadStart,
+    credentials: Credentials,
+    signCommand: SignCommand | null,
+    onSample: (sample: LoadSample) => void,
+  ) {
+    this.cluster = connectCluster({
+      credentials,
+      members,
+      protocol,
+      isSharded,
+      ...(signCommand === null ? {} : { signCommand }),
+    })
     this.settings = settings
     this.onSample = onSample
     this.value = randomFillSync(new Uint8Array(settings.valueBytes))
     this.timers = [
-      setInterval(() => { this.dispatch() }, LOAD_LIMITS.dispatchIntervalMs),
-      setInterval(() => { this.sample() }, LOAD_LIMITS.sampleIntervalMs),
+      setInterval(() => {
+        this.dispatch()
+      }, LOAD_LIMITS.dispatchIntervalMs),
+      setInterval(() => {
+        this.sample()
+      }, LOAD_LIMITS.sampleIntervalMs),
     ]
     this.adjust(settings)
   }
@@ -60,7 +75,10 @@ export class LoadGenerator {
     while (this.clients.length < settings.clients) {
       const number = this.clients.length
       // Without a leader each client keeps to one member, so that its writes do not conflict with each other.
-      const cluster = this.cluster.isLeaderless === true ? atLevel(this.cluster, { level: 'eventual', positions: new SessionPositions(), lane: number }) : this.cluster
+      const cluster =
+        this.cluster.isLeaderless === true
+          ? atLevel(this.cluster, { level: 'eventual', positions: new SessionPositions(), lane: number })
+          : this.cluster
       this.clients.push({ number, cluster, session: null, idle: true, operations: 0, watched: null })
     }
     // One that is dropped finishes what it has under way; it is only not given more.
@@ -125,9 +143,13 @@ export class LoadGenerator {
     const begunMs = performance.now()
     client.watched = { begunMs, isWrite: false }
     client.cluster.run({
-      kind: 'read', payload: encodeQuery({ kind: 'get', key: this.key(client) }), repeatable: true,
+      kind: 'read',
+      payload: encodeQuery({ kind: 'get', key: this.key(client) }),
+      repeatable: true,
       deadlineMs: begunMs + LOAD_LIMITS.operationTimeoutMs,
-      done: (outcome) => { this.ended(client, outcome.kind === 'ok' ? 'reads' : 'errors', begunMs) },
+      done: (outcome) => {
+        this.ended(client, outcome.kind === 'ok' ? 'reads' : 'errors', begunMs)
+      },
     })
   }
 
@@ -136,11 +158,19 @@ export class LoadGenerator {
     client.watched = { begunMs, isWrite: true }
     const [key, value] = [this.key(client), this.value]
     // A put would add a sibling each time.
-    session.write(this.cluster.isLeaderless === true ? { kind: 'replace', key, value, context: null } : { kind: 'put', key, value }, begunMs + LOAD_LIMITS.operationTimeoutMs, (outcome) => {
-      if (outcome.kind === 'failed' && outcome.code === 'session-expired') client.session = null
-      if (outcome.kind === 'unknown' || outcome.kind === 'failed') this.counts.writesFailed += 1
-      this.ended(client, outcome.kind === 'unknown' ? 'unknownOutcomes' : outcome.kind === 'failed' ? 'errors' : 'writes', begunMs)
-    })
+    session.write(
+      this.cluster.isLeaderless === true ? { kind: 'replace', key, value, context: null } : { kind: 'put', key, value },
+      begunMs + LOAD_LIMITS.operationTimeoutMs,
+      (outcome) => {
+        if (outcome.kind === 'failed' && outcome.code === 'session-expired') client.session = null
+        if (outcome.kind === 'unknown' || outcome.kind === 'failed') this.counts.writesFailed += 1
+        this.ended(
+          client,
+          outcome.kind === 'unknown' ? 'unknownOutcomes' : outcome.kind === 'failed' ? 'errors' : 'writes',
+          begunMs,
+        )
+      },
+    )
   }
 
   private key(client: LogicalClient): string {
@@ -156,12 +186,20 @@ export class LoadGenerator {
     if (how === 'reads' || how === 'writes') {
       this.latencies.addMs(performance.now() - begunMs)
       this.free(client)
-    } else setTimeout(() => { this.free(client) }, LOAD_LIMITS.pauseAfterFailureMs)
+    } else
+      setTimeout(() => {
+        this.free(client)
+      }, LOAD_LIMITS.pauseAfterFailureMs)
   }
 
   private countIfWaiting(client: LogicalClient): void {
     const { watched } = client
-    if (watched === null || performance.now() - watched.begunMs < Math.max(LOAD_LIMITS.waitsFromMs, LOAD_LIMITS.waitsFromUsual * (this.usualMs ?? 0))) return
+    if (
+      watched === null ||
+      performance.now() - watched.begunMs <
+        Math.max(LOAD_LIMITS.waitsFromMs, LOAD_LIMITS.waitsFromUsual * (this.usualMs ?? 0))
+    )
+      return
     client.watched = null
     this.counts.waited += 1
     if (watched.isWrite) this.counts.writesWaited += 1

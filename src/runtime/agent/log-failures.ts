@@ -4,8 +4,10 @@ import type { OpenFailureCode } from '../wal'
 
 /** Says in which group the damage is: the files of all logs have the same names. */
 export const inGroup = <Code extends OpenFailureCode>(group: string, failure: Failure<Code>): Failure<Code> =>
-  (failure.code === 'corrupt' ? { ...failure, message: `In ${group}: ${failure.message}` } : failure)
+  failure.code === 'corrupt' ? { ...failure, message: `In ${group}: ${failure.message}` } : failure
 
 /** For a log inside a folder that is known to be the node's own: another log in its place is damage. */
 export const foreignAsDamage = (failure: Failure<OpenFailureCode>): Failure<OpenFailureCode> =>
-  (failure.code === 'wrong-folder' ? { code: 'corrupt', message: failure.message, hint: 'Put the right folder back, or refill the member.' } : failure)
+  failure.code === 'wrong-folder'
+    ? { code: 'corrupt', message: failure.message, hint: 'Put the right folder back, or refill the member.' }
+    : failure

@@ -6,7 +6,15 @@ import { PROTOCOLS } from '../../core/protocols'
 import { CONFIGURATION_GROUP, isForMembersOnly } from '../../core/shards'
 import { ReplicatedMachine, Revocable, type StateMachine } from '../../core/statemachine'
 import { SHARDED_PROTOCOL } from '../../core/wire'
-import { type AgentFailureCode, type Behaviour, type FromAgent, type GroupControl, type LinkRule, type NodeStart, type PeerAddress } from '../../contract/agent'
+import {
+  type AgentFailureCode,
+  type Behaviour,
+  type FromAgent,
+  type GroupControl,
+  type LinkRule,
+  type NodeStart,
+  type PeerAddress,
+} from '../../contract/agent'
 import { Rest, type DriverOptions } from '../driver'
 import type { Log } from '../ports'
 import { TcpTransport, type TcpOptions } from '../tcp'
@@ -56,20 +64,46 @@ export interface NodeHost {
 const nowMs = (): number => performance.now()
 
 const OPEN_CODES: Readonly<Record<OpenFailureCode, AgentFailureCode>> = {
-  'no-space': 'no-space', 'disk-failed': 'disk-failed', 'corrupt': 'log-corrupt', 'wrong-folder': 'wrong-folder', 'in-use': 'wrong-folder',
+  'no-space': 'no-space',
+  'disk-failed': 'disk-failed',
+  corrupt: 'log-corrupt',
+  'wrong-folder': 'wrong-folder',
+  'in-use': 'wrong-folder',
 }
 
-const agentFailure = (error: Failure<OpenFailureCode>, sentence: (message: string) => string): Failure<AgentFailureCode> => ({
-  code: OPEN_CODES[error.code], message: sentence(error.message), hint: error.hint ?? 'Start the node again.',
+const agentFailure = (
+  error: Failure<OpenFailureCode>,
+  sentence: (message: string) => string,
+): Failure<AgentFailureCode> => ({
+  code: OPEN_CODES[error.code],
+  message: sentence(error.message),
+  hint: error.hint ?? 'Start the node again.',
 })
 
-export async function startNode(start: NodeStart, rules: readonly LinkRule[], host: NodeHost): Promise<Result<RunningNode, AgentFailureCode>> {
-  const opened = await openLogs(start, nowMs, () => { host.send({ kind: 'progress' }) })
-  if (!opened.ok) return { ok: false, error: agentFailure(opened.error, (message) => `The node did not start: ${message}`) }
+export async function startNode(
+  start: NodeStart,
+  rules: readonly LinkRule[],
+  host: NodeHost,
+): Promise<Result<RunningNode, AgentFailureCode>> {
+  const opened = await openLogs(start, nowMs, () => {
+    host.send({ kind: 'progress' })
+  })
+  if (!opened.ok)
+    return { ok: false, error: agentFailure(opened.error, (message) => `The node did not start: ${message}`) }
   const logs = opened.value
-  const log = (level: 'info' | 'warn' | 'error') => (text: string): void => { host.send({ kind: 'log', level, text }) }
-  if ([...logs.fixed.values()].some(({ tornBytes }) => tornBytes > 0)) log('info')('The last write of the log had not been finished when the node ended; it was never acknowledged and was removed.')
-  const refused = async (error: Failure<AgentFailureCode>, groups?: NodeGroups): Promise<Result<RunningNode, AgentFailureCode>> => {
+  const log =
+    (level: 'info' | 'warn' | 'error') =>
+    (text: string): void => {
+      host.send({ kind: 'log', level, text })
+    }
+  if ([...logs.fixed.values()].some(({ tornBytes }) => tornBytes > 0))
+    log('info')(
+      'The last write of the log had not been finished when the node ended; it was never acknowledged and was removed.',
+    )
+  const refused = async (
+    error: Failure<AgentFailureCode>,
+    groups?: NodeGroups,
+  ): Promise<Result<RunningNode, AgentFailureCode>> => {
     // A turn may be due.
     groups?.stop()
     await closeLogs(logs)
@@ -79,19 +113,35 @@ export async function startNode(start: NodeStart, rules: readonly LinkRule[], ho
   if (!credentials.ok) return refused(credentials.error)
   const chosen = protocolOf(start)
   if (!chosen.ok) return refused({ ...chosen.error, message: `The node did not start: ${chosen.error.message}` })
-  const node = assemble({ start, credentials: credentials.value, chosen: chosen.value, logs, host, log: { info: log('info'), warn: log('warn'), error: log('error') } })
+  const node = assemble({
+    start,
+    credentials: credentials.value,
+    chosen: chosen.value,
+    logs,
+    host,
+    log: { info: log('info'), warn: log('warn'), error: log('error') },
+  })
   if (!node.ok) return refused(agentFailure(node.error, (message) => `The node did not start: ${message}`))
   node.value.transport.setRules(rules)
   const listening = await node.value.transport.start()
-  if (!listening.ok) return refused({ ...listening.error, message: `The node did not start: ${listening.error.message}` }, node.value.groups)
+  if (!listening.ok)
+    return refused(
+      { ...listening.error, message: `The node did not start: ${listening.error.message}` },
+      node.value.groups,
+    )
   return ok(run(start, node.value, logs, listening.value, host.send))
 }
 
 function credentialsOf({ credentialsFile, nodeId, clusterId }: NodeStart): Result<Credentials, 'bad-start'> {
   const read = readCredentials(credentialsFile)
-  if (read.ok && read.value.kind === 'peer' && read.value.name === nodeId && read.value.clusterId === clusterId) return read
+  if (read.ok && read.value.kind === 'peer' && read.value.name === nodeId && read.value.clusterId === clusterId)
+    return read
   const why = read.ok ? 'its credentials file is of another node.' : read.error.message
-  return fail('bad-start', `The node did not start: it cannot prove who it is: ${why}`, 'Stop the cluster and start it again: missing keys are made then.')
+  return fail(
+    'bad-start',
+    `The node did not start: it cannot prove who it is: ${why}`,
+    'Stop the cluster and start it again: missing keys are made then.',
+  )
 }
 
 interface Parts {
@@ -127,11 +177,21 @@ function assemble(parts: Parts): Result<Assembled, 'corrupt'> {
   const accusations = new Accusations(nowMs, start.proofs)
   const losses: Alarm[] = []
   let peerIds: readonly string[] = []
-  const { ticker, rest } = clockOf(start, () => groups, () => transport, () => peerIds)
+  const { ticker, rest } = clockOf(
+    start,
+    () => groups,
+    () => transport,
+    () => peerIds,
+  )
   const onTime = forInput(start, ticker, () => groups)
   const transport: TcpTransport = new TcpTransport({
-    credentials, ...greetingOf(start), listen: start.listen,
-    members: addresses, nowMs, random: Math.random, log,
+    credentials,
+    ...greetingOf(start),
+    listen: start.listen,
+    members: addresses,
+    nowMs,
+    random: Math.random,
+    log,
     onGone: (peerId) => {
       rest.forget(peerId)
       groups.gone(peerId)
@@ -140,29 +200,45 @@ function assemble(parts: Parts): Result<Assembled, 'corrupt'> {
       onTime()
       if (!isOptional || group !== REST_FRAMES || !rest.receive(from, frame)) groups.receive(from, frame, group)
     },
-    onClient: (connection) => (!logs.fixed.has(GROUP.data) ? turnAway(connection) : serveClient(connection, {
-      groups: onTime, meter, addressOf: (nodeId) => addresses.find((each) => each.nodeId === nodeId), told: (reply) => toldBy(behaviour, reply),
-      onClients: (change) => { clients += change }, accepts: (command) => (start.shards ? !isForMembersOnly(command) : chosen.commands?.isSigned(command) ?? true),
-    })),
+    onClient: (connection) =>
+      !logs.fixed.has(GROUP.data)
+        ? turnAway(connection)
+        : serveClient(connection, {
+            groups: onTime,
+            meter,
+            addressOf: (nodeId) => addresses.find((each) => each.nodeId === nodeId),
+            told: (reply) => toldBy(behaviour, reply),
+            onClients: (change) => {
+              clients += change
+            },
+            accepts: (command) =>
+              start.shards ? !isForMembersOnly(command) : (chosen.commands?.isSigned(command) ?? true),
+          }),
   })
   const readdress = (): void => {
     addresses = allAddresses(told, groups.members)
     peerIds = addresses.map(({ nodeId }) => nodeId).filter((id) => id !== start.nodeId)
     transport.setMembers(addresses)
   }
-  const changed = rateLimited(() => { host.send({ kind: 'changed' }) })
+  const changed = rateLimited(() => {
+    host.send({ kind: 'changed' })
+  })
   const onEvent = (event: MachineEvent, group: number): void => {
     if (event.kind === 'misbehaviour') {
       // A liar's own machine, which is honest, finds out about itself.
       if (event.nodeId !== start.nodeId) accusations.add(event.nodeId, event.what, event.proof)
-    }
-    else if (event.kind === 'members-changed') readdress()
+    } else if (event.kind === 'members-changed') readdress()
     else if (event.kind === 'forgot') losses.splice(0, 1, lossOf(event, group, start))
     else if (event.kind === 'removed' && group === GROUP.data) log.info('This node is no member of its group any more.')
     changed()
   }
   const opened = groupsOf(parts, {
-    transport, onEvent, onChanged: changed, onBusy: () => { rest.wake() },
+    transport,
+    onEvent,
+    onChanged: changed,
+    onBusy: () => {
+      rest.wake()
+    },
     onStopped: (failure) => {
       groups.stop()
       transport.flush()
@@ -171,10 +247,22 @@ function assemble(parts: Parts): Result<Assembled, 'corrupt'> {
   })
   if (!opened.ok) return opened
   const groups: NodeGroups = opened.value
-  const meter = new VitalsMeter({ wals: () => groups.counted.map(({ wal }) => wal), certificateEndsAtMs: Date.parse(credentials.certificate.validTo), nowMs })
+  const meter = new VitalsMeter({
+    wals: () => groups.counted.map(({ wal }) => wal),
+    certificateEndsAtMs: Date.parse(credentials.certificate.validTo),
+    nowMs,
+  })
   readdress()
   return ok({
-    groups, ticker, rest, transport, meter, accusations, losses, clients: () => clients, recoveredEntries: groups.main.driver.machine.status().lastIndex,
+    groups,
+    ticker,
+    rest,
+    transport,
+    meter,
+    accusations,
+    losses,
+    clients: () => clients,
+    recoveredEntries: groups.main.driver.machine.status().lastIndex,
     behave: (next) => {
       behaviour = next
       chosen.behave(next)
@@ -187,30 +275,60 @@ function assemble(parts: Parts): Result<Assembled, 'corrupt'> {
 }
 
 const greetingOf = ({ protocol, shards }: NodeStart): Pick<TcpOptions, 'protocol' | 'clientsMustKnow'> =>
-  (shards ? { protocol: SHARDED_PROTOCOL, clientsMustKnow: true } : { protocol, clientsMustKnow: PROTOCOLS[protocol].mayLie })
+  shards
+    ? { protocol: SHARDED_PROTOCOL, clientsMustKnow: true }
+    : { protocol, clientsMustKnow: PROTOCOLS[protocol].mayLie }
 
-function groupsOf({ start, chosen, logs, host }: Parts, { onChanged, ...wiring }: Required<Pick<ShardedParts, 'transport' | 'onEvent' | 'onChanged' | 'onBusy' | 'onStopped'>>): Result<NodeGroups, 'corrupt'> {
+function groupsOf(
+  { start, chosen, logs, host }: Parts,
+  {
+    onChanged,
+    ...wiring
+  }: Required<Pick<ShardedParts, 'transport' | 'onEvent' | 'onChanged' | 'onBusy' | 'onStopped'>>,
+): Result<NodeGroups, 'corrupt'> {
   if (start.shards && logs.shards) {
-    const configurationLog = present(logs.fixed.get(CONFIGURATION_GROUP), 'every process of a sharded cluster has the log of group 0')
-    return ShardedGroups.open({ ...wiring, start, shards: start.shards, configurationLog, logs: logs.shards, nowMs, recoveries: host.recoveries, onChanged })
+    const configurationLog = present(
+      logs.fixed.get(CONFIGURATION_GROUP),
+      'every process of a sharded cluster has the log of group 0',
+    )
+    return ShardedGroups.open({
+      ...wiring,
+      start,
+      shards: start.shards,
+      configurationLog,
+      logs: logs.shards,
+      nowMs,
+      recoveries: host.recoveries,
+      onChanged,
+    })
   }
   const groups = new Groups(nowMs)
-  const opened = openGroups(groups, { ...wiring, start, logs, data: { protocol: chosen.protocol, stateMachine: stateMachineOf(start, chosen), ...levelsOf(start, host) } })
+  const opened = openGroups(groups, {
+    ...wiring,
+    start,
+    logs,
+    data: { protocol: chosen.protocol, stateMachine: stateMachineOf(start, chosen), ...levelsOf(start, host) },
+  })
   if (!opened.ok) groups.stop()
   return opened.ok ? ok(groups) : opened
 }
 
 /** Clients believe no single member that may lie, so such a member need not know its age. */
 const levelsOf = ({ protocol, clusterId }: NodeStart, { recoveries }: NodeHost): Pick<DriverOptions, 'levels'> =>
-  (PROTOCOLS[protocol].mayLie ? {} : { levels: { lineage: () => lineageOf(clusterId, recoveries(GROUP.data)), nowMs } })
+  PROTOCOLS[protocol].mayLie ? {} : { levels: { lineage: () => lineageOf(clusterId, recoveries(GROUP.data)), nowMs } }
 
 function whoseLog(group: number, isSharded: boolean): string {
   if (group === (isSharded ? CONFIGURATION_GROUP : GROUP.configuration)) return ' of the configuration group'
   return isSharded ? ` of group ${group}` : ''
 }
 
-const lossOf = ({ index, lastIndex }: Extract<MachineEvent, { kind: 'forgot' }>, group: number, { shards }: NodeStart): Alarm => ({
-  code: 'data-lost', text: `Its log${whoseLog(group, shards !== undefined)} ended at entry ${lastIndex} although it had acknowledged entry ${index}: its folder is an older copy, or data was lost. Replace this member.`,
+const lossOf = (
+  { index, lastIndex }: Extract<MachineEvent, { kind: 'forgot' }>,
+  group: number,
+  { shards }: NodeStart,
+): Alarm => ({
+  code: 'data-lost',
+  text: `Its log${whoseLog(group, shards !== undefined)} ended at entry ${lastIndex} although it had acknowledged entry ${index}: its folder is an older copy, or data was lost. Replace this member.`,
 })
 
 function stateMachineOf({ options }: NodeStart, { commands }: ChosenProtocol): StateMachine {
@@ -219,7 +337,12 @@ function stateMachineOf({ options }: NodeStart, { commands }: ChosenProtocol): S
 }
 
 /** The ticks of all groups, which slow down in a rest. */
-function clockOf(start: NodeStart, groups: () => NodeGroups, transport: () => TcpTransport, peerIds: () => readonly string[]): Pick<Assembled, 'ticker' | 'rest'> {
+function clockOf(
+  start: NodeStart,
+  groups: () => NodeGroups,
+  transport: () => TcpTransport,
+  peerIds: () => readonly string[],
+): Pick<Assembled, 'ticker' | 'rest'> {
   const ticker = tickerOf(start, () => {
     // Over a link that the Lab disturbs, members could not wake each other in time.
     if (transport().hasRules) rest.wake()
@@ -227,9 +350,15 @@ function clockOf(start: NodeStart, groups: () => NodeGroups, transport: () => Tc
     groups().tick()
   })
   const rest: Rest = new Rest({
-    timing: start.timing, nowMs, peerIds,
-    send: (to, frame) => { transport().sendOptional(to, REST_FRAMES, frame) },
-    onGone: (peerId) => { groups().gone(peerId) },
+    timing: start.timing,
+    nowMs,
+    peerIds,
+    send: (to, frame) => {
+      transport().sendOptional(to, REST_FRAMES, frame)
+    },
+    onGone: (peerId) => {
+      groups().gone(peerId)
+    },
     onChange: () => {
       ticker.setTickMs(rest.tickMs)
       transport().setResting(rest.isResting)
@@ -238,10 +367,17 @@ function clockOf(start: NodeStart, groups: () => NodeGroups, transport: () => Tc
   return { ticker, rest }
 }
 
-/** A lease is as good as the clock that it is measured by: with leases the ticks that a pause swallowed are made up for. */
+/**
+ * A lease is as good as the clock that it is measured by: with leases the ticks that a pause swallowed are made up for.
+ */
 function tickerOf({ timing, options }: NodeStart, tick: () => void): Ticker {
   const { ticksAtOnceMax, ticksAtOnceMaxLeased } = AGENT_PROCESS_LIMITS
-  return createTicker({ tickMs: timing.tickMs, ticksAtOnceMax: options.reads === 'lease' ? Math.max(ticksAtOnceMaxLeased, timing.electionTicks) : ticksAtOnceMax, nowMs, tick })
+  return createTicker({
+    tickMs: timing.tickMs,
+    ticksAtOnceMax: options.reads === 'lease' ? Math.max(ticksAtOnceMaxLeased, timing.electionTicks) : ticksAtOnceMax,
+    nowMs,
+    tick,
+  })
 }
 
 /** The groups as every input is to find them: where an answer depends on the clock, with no tick outstanding. */
@@ -254,29 +390,61 @@ function forInput({ options }: NodeStart, ticker: Ticker, groups: () => NodeGrou
 }
 
 function run(start: NodeStart, node: Assembled, logs: Logs, port: number, send: NodeHost['send']): RunningNode {
-  const { groups, ticker, rest, transport, meter, accusations, losses, clients, behave, setAddresses, recoveredEntries } = node
+  const {
+    groups,
+    ticker,
+    rest,
+    transport,
+    meter,
+    accusations,
+    losses,
+    clients,
+    behave,
+    setAddresses,
+    recoveredEntries,
+  } = node
   const disk = new DiskWatch(start.directory)
   const observer = new Observer({
-    clusterId: start.clusterId, nodeId: start.nodeId, endpoint: `${start.listen.host}:${port}`,
-    groups, rest, transport, meter, clients, alarms: () => [...disk.alarms(), ...losses, ...accusations.alarms()], nowMs, send,
+    clusterId: start.clusterId,
+    nodeId: start.nodeId,
+    endpoint: `${start.listen.host}:${port}`,
+    groups,
+    rest,
+    transport,
+    meter,
+    clients,
+    alarms: () => [...disk.alarms(), ...losses, ...accusations.alarms()],
+    nowMs,
+    send,
   })
   ticker.start()
   return {
-    port, recoveredEntries, behave, setAddresses,
-    observe: (id) => { observer.answer(id) },
+    port,
+    recoveredEntries,
+    behave,
+    setAddresses,
+    observe: (id) => {
+      observer.answer(id)
+    },
     setRules: (rules) => {
       // First, so that the others still hear of it.
       rest.wake()
       transport.setRules(rules)
     },
-    trust: (nodeId) => { accusations.trust(nodeId) },
-    control: (request, done) => { groups.control(request, done) },
+    trust: (nodeId) => {
+      accusations.trust(nodeId)
+    },
+    control: (request, done) => {
+      groups.control(request, done)
+    },
     stop: (stopped) => {
       rest.wake()
       ticker.stop()
       disk.close()
       groups.stop()
-      transport.close(() => { void closeLogs(logs).then(stopped) })
+      transport.close(() => {
+        void closeLogs(logs).then(stopped)
+      })
     },
   }
 }
@@ -290,7 +458,10 @@ function rateLimited(call: () => void): () => void {
     if (again) fire()
   }
   const fire = (): void => {
-    if (waiting) { again = true; return }
+    if (waiting) {
+      again = true
+      return
+    }
     again = false
     waiting = true
     call()

@@ -25,7 +25,8 @@ export interface Observed {
 }
 
 const TERMS_USED_UP: Alarm = {
-  code: 'terms-used-up', text: 'Its terms are used up, so it elects nobody. If all members run, "quorate cluster recover NAME --restart-terms" brings the cluster back.',
+  code: 'terms-used-up',
+  text: 'Its terms are used up, so it elects nobody. If all members run, "quorate cluster recover NAME --restart-terms" brings the cluster back.',
 }
 
 type Counts = Readonly<Record<string, number>>
@@ -34,7 +35,8 @@ const sum = (bytes: readonly number[]): bigint => BigInt(bytes.reduce((all, each
 
 type Statistics = readonly ReturnType<Driver['statistics']>[]
 
-const total = <Each>(all: readonly Each[], of: (each: Each) => number): number => all.reduce((sum, each) => sum + of(each), 0)
+const total = <Each>(all: readonly Each[], of: (each: Each) => number): number =>
+  all.reduce((sum, each) => sum + of(each), 0)
 
 /** Messages of all groups by peer and kind. */
 function sentByPeer(statistics: Statistics): ReadonlyMap<string, Counts> {
@@ -69,41 +71,68 @@ export class Observer {
     const { driver } = groups.main
     const statistics = groups.counted.map((each) => each.driver.statistics())
     return {
-      clusterId, nodeId, name: nodeId, atMs: Date.now(), rttMs: unknown('not-measured'),
+      clusterId,
+      nodeId,
+      name: nodeId,
+      atMs: Date.now(),
+      rttMs: unknown('not-measured'),
       source: { endpoint, path: 'process' },
       reachability: 'ok',
       groups: groups.describe(),
       links: this.links(statistics),
-      alarms: [...this.observed.alarms(), ...groups.alarms(), ...driver.machine.alarms?.() ?? [], ...(driver.status().term > EPOCH_END ? [TERMS_USED_UP] : [])],
+      alarms: [
+        ...this.observed.alarms(),
+        ...groups.alarms(),
+        ...(driver.machine.alarms?.() ?? []),
+        ...(driver.status().term > EPOCH_END ? [TERMS_USED_UP] : []),
+      ],
       version: VERSION,
-      storage: { usedBytes: sum(groups.all.map(({ wal }) => wal.bytesUsed())), inUseBytes: sum(groups.all.map(({ wal }) => wal.bytesInUse())), quotaBytes: unknown('not-supported') },
-      vitals: meter.read(driver.machine.status().leaderId, total(statistics, ({ snapshots }) => snapshots.taken + snapshots.installed)),
+      storage: {
+        usedBytes: sum(groups.all.map(({ wal }) => wal.bytesUsed())),
+        inUseBytes: sum(groups.all.map(({ wal }) => wal.bytesInUse())),
+        quotaBytes: unknown('not-supported'),
+      },
+      vitals: meter.read(
+        driver.machine.status().leaderId,
+        total(statistics, ({ snapshots }) => snapshots.taken + snapshots.installed),
+      ),
       extras: this.extras(statistics),
     }
   }
 
   private links(statistics: Statistics): readonly LinkObservation[] {
     this.count(statistics)
-    return this.observed.transport.statistics().map((link) => ({
-      peerId: link.peerId,
-      connected: link.connected,
-      rttMs: link.rttMs ?? unknown('not-measured'),
-      bytesPerSecond: link.bytesPerSecond,
-      messagesPerSecond: this.rates.get(link.peerId) ?? {},
-      silentForMs: link.silentForMs ?? unknown('not-measured'),
-    }))
+    return this.observed.transport
+      .statistics()
+      .map((link) => ({
+        peerId: link.peerId,
+        connected: link.connected,
+        rttMs: link.rttMs ?? unknown('not-measured'),
+        bytesPerSecond: link.bytesPerSecond,
+        messagesPerSecond: this.rates.get(link.peerId) ?? {},
+        silentForMs: link.silentForMs ?? unknown('not-measured'),
+      }))
   }
 
   private count(statistics: Statistics): void {
     const now = this.observed.nowMs()
     const seconds = (now - this.countedAtMs) / 1000
-    if (seconds * 1000 < (this.observed.rest.isResting ? AGENT_PROCESS_LIMITS.restingRateWindowMs : AGENT_PROCESS_LIMITS.rateWindowMs)) return
+    if (
+      seconds * 1000 <
+      (this.observed.rest.isResting ? AGENT_PROCESS_LIMITS.restingRateWindowMs : AGENT_PROCESS_LIMITS.rateWindowMs)
+    )
+      return
     const rates = new Map<string, Counts>()
     const counts = sentByPeer(statistics)
     for (const [peerId, sent] of counts) {
       const before = this.counted.get(peerId) ?? {}
       // A group that was closed takes its counts with it.
-      rates.set(peerId, Object.fromEntries(Object.entries(sent).map(([kind, count]) => [kind, Math.max(0, count - (before[kind] ?? 0)) / seconds])))
+      rates.set(
+        peerId,
+        Object.fromEntries(
+          Object.entries(sent).map(([kind, count]) => [kind, Math.max(0, count - (before[kind] ?? 0)) / seconds]),
+        ),
+      )
     }
     this.countedAtMs = now
     this.counted = counts
@@ -122,12 +151,19 @@ export class Observer {
     const disk = disks.reduce((busiest, each) => (each.flushes > busiest.flushes ? each : busiest))
     const measured = { fsyncP50Ms: disk.flushP50Ms, fsyncP99Ms: disk.flushP99Ms, recordsPerFsync: disk.recordsPerFlush }
     return {
-      ...Object.fromEntries(Object.entries(measured).flatMap(([name, value]) => (value === null ? [] : [[name, value]]))),
+      ...Object.fromEntries(
+        Object.entries(measured).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
+      ),
       ...(flushes > 0 ? { entriesPerFsync: entriesApplied / flushes } : {}),
       fsyncs: flushes,
       entriesApplied,
-      bytesSent: total(statistics.flatMap(({ peers }) => Object.values(peers)), ({ bytesSent }) => bytesSent),
-      ...(tentative.confirmed + tentative.undone > 0 ? { tentativeConfirmed: tentative.confirmed, tentativeUndone: tentative.undone } : {}),
+      bytesSent: total(
+        statistics.flatMap(({ peers }) => Object.values(peers)),
+        ({ bytesSent }) => bytesSent,
+      ),
+      ...(tentative.confirmed + tentative.undone > 0
+        ? { tentativeConfirmed: tentative.confirmed, tentativeUndone: tentative.undone }
+        : {}),
       ...refusedFrames(groups.all.flatMap((each) => Object.values(each.driver.statistics().peers))),
       ...countedFrames(this.observed.transport.statistics()),
       proposalsWaiting: total(statistics, ({ proposals }) => proposals.waiting),
@@ -147,8 +183,16 @@ export class Observer {
 }
 
 /** How many frames came from each peer; how many are missing or came twice only if there are any. */
-const countedFrames = (links: readonly LinkStatistics[]): Record<string, number> => Object.fromEntries(links.flatMap(({ peerId, frames }) =>
-  Object.entries({ Received: frames?.received ?? 0, Missing: frames?.missing ?? 0, Doubled: frames?.doubled ?? 0 }).flatMap(([name, count]) => (count > 0 ? [[`frames${name}.${peerId}`, count]] : []))))
+const countedFrames = (links: readonly LinkStatistics[]): Record<string, number> =>
+  Object.fromEntries(
+    links.flatMap(({ peerId, frames }) =>
+      Object.entries({
+        Received: frames?.received ?? 0,
+        Missing: frames?.missing ?? 0,
+        Doubled: frames?.doubled ?? 0,
+      }).flatMap(([name, count]) => (count > 0 ? [[`frames${name}.${peerId}`, count]] : [])),
+    ),
+  )
 
 /** Frames of other members that this one has dropped since its start, by reason; nothing where there were none. */
 function refusedFrames(peers: readonly PeerTraffic[]): Record<string, number> {

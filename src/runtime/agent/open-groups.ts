@@ -24,7 +24,10 @@ interface Parts extends Pick<DriverOptions, 'onStopped' | 'onBusy'> {
 /** The key of the data group in the configuration group. */
 const KEY = `group/${GROUP.data}`
 
-export function openGroups(groups: Groups, { start, logs, transport, data, onEvent, ...listeners }: Parts): Result<undefined, 'corrupt'> {
+export function openGroups(
+  groups: Groups,
+  { start, logs, transport, data, onEvent, ...listeners }: Parts,
+): Result<undefined, 'corrupt'> {
   const members = start.members.map(claimOf)
   const shared = (number: number, { wal, recovered }: OpenedWal) => {
     const endTurn = (): void => {
@@ -35,27 +38,55 @@ export function openGroups(groups: Groups, { start, logs, transport, data, onEve
       wal.flush()
     }
     return {
-      ...listeners, onEvent: (event: MachineEvent) => { onEvent(event, number) }, nowMs: () => performance.now(),
-      nodeId: start.nodeId, timing: start.timing, random: systemRandom, storage: wal, recovered, transport: transport.of(number), requestFlush: () => { setImmediate(endTurn) },
+      ...listeners,
+      onEvent: (event: MachineEvent) => {
+        onEvent(event, number)
+      },
+      nowMs: () => performance.now(),
+      nodeId: start.nodeId,
+      timing: start.timing,
+      random: systemRandom,
+      storage: wal,
+      recovered,
+      transport: transport.of(number),
+      requestFlush: () => {
+        setImmediate(endTurn)
+      },
     }
   }
   const [dataLog, configurationLog] = [logs.fixed.get(GROUP.data), logs.fixed.get(GROUP.configuration)]
   let configuration: ConfigurationGroup | null = null
   if (dataLog) {
     const opened = Driver.open({
-      ...shared(GROUP.data, dataLog), ...data, groupId: start.clusterId, limits: limitsOf(start.options), wallMs: Date.now,
+      ...shared(GROUP.data, dataLog),
+      ...data,
+      groupId: start.clusterId,
+      limits: limitsOf(start.options),
+      wallMs: Date.now,
       members: hasConfigurationGroup(start.protocol) ? members.filter(({ witness }) => witness !== true) : members,
-      onReconfigure: ({ expected, next }) => { configuration?.propose(KEY, expected, next) },
+      onReconfigure: ({ expected, next }) => {
+        configuration?.propose(KEY, expected, next)
+      },
     })
     if (!opened.ok) return opened
     const wrap = start.keys?.clientKey === undefined ? (command: Uint8Array) => command : ownCommand
-    const expiry = new SessionExpiry({ driver: opened.value, sessions: () => openSessions(data.stateMachine), wrap, nowMs: () => performance.now() })
+    const expiry = new SessionExpiry({
+      driver: opened.value,
+      sessions: () => openSessions(data.stateMachine),
+      wrap,
+      nowMs: () => performance.now(),
+    })
     groups.add(GROUP.data, { driver: opened.value, runner: opened.value, wal: dataLog.wal, expiry })
   }
   if (configurationLog) {
     const opened = ConfigurationGroup.open({
-      ...shared(GROUP.configuration, configurationLog), members, forcedMembers: forcedMembersOf(start),
-      keys: [KEY], told: (_key, told) => { groups.get(GROUP.data)?.driver.told(told) },
+      ...shared(GROUP.configuration, configurationLog),
+      members,
+      forcedMembers: forcedMembersOf(start),
+      keys: [KEY],
+      told: (_key, told) => {
+        groups.get(GROUP.data)?.driver.told(told)
+      },
     })
     if (!opened.ok) return opened
     configuration = opened.value

@@ -6,8 +6,15 @@ import { serveClient, type RequestHost } from './requests'
 test('a look waits for its turn in the driver', () => {
   const driver = { look: vi.fn(), state: { query: vi.fn(() => new Uint8Array(1)) } }
   const connection: ClientConnection = { send: vi.fn(), close: vi.fn(), room: () => 'free' }
-  const host = { groups: () => ({ served: () => driver }), meter: { requested: vi.fn() }, onClients: vi.fn(), told: (reply: Uint8Array) => reply }
-  serveClient(connection, host as unknown as RequestHost).onFrame(encodeRequest({ kind: 'look', id: 1, payload: Uint8Array.of(9) }))
+  const host = {
+    groups: () => ({ served: () => driver }),
+    meter: { requested: vi.fn() },
+    onClients: vi.fn(),
+    told: (reply: Uint8Array) => reply,
+  }
+  serveClient(connection, host as unknown as RequestHost).onFrame(
+    encodeRequest({ kind: 'look', id: 1, payload: Uint8Array.of(9) }),
+  )
   expect(driver.state.query).not.toHaveBeenCalled()
   expect(driver.look).toHaveBeenCalledExactlyOnceWith(Uint8Array.of(9), expect.any(Function), connection.room)
 })

@@ -21,10 +21,13 @@ export interface RequestHost {
 
 export function serveClient(connection: ClientConnection, host: RequestHost): ClientHandlers {
   let waiting = 0
-  const reply = (each: ClientReply): void => { connection.send(encodeReply(each)) }
+  const reply = (each: ClientReply): void => {
+    connection.send(encodeReply(each))
+  }
   const answer = (id: number, payload: Uint8Array, standing?: Standing): void => {
     const told = host.told(payload)
-    if (told !== null) reply(standing ? { code: 'ok-at', id, standing, payload: told } : { code: 'ok', id, payload: told })
+    if (told !== null)
+      reply(standing ? { code: 'ok-at', id, standing, payload: told } : { code: 'ok', id, payload: told })
   }
   const notLeader = (id: number, leaderId: string | null): void => {
     const leader = leaderId === null ? undefined : host.addressOf(leaderId)
@@ -34,18 +37,24 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
     waiting -= 1
     switch (outcome.kind) {
       case 'applied':
-      case 'answered': return answer(id, outcome.reply, outcome.standing)
-      case 'not-leader': return notLeader(id, outcome.leaderId)
-      case 'unmet': return reply({ code: outcome.why, id })
-      case 'dropped': return reply({ code: 'unknown', id })
-      default: return reply({ code: outcome.kind, id })
+      case 'answered':
+        return answer(id, outcome.reply, outcome.standing)
+      case 'not-leader':
+        return notLeader(id, outcome.leaderId)
+      case 'unmet':
+        return reply({ code: outcome.why, id })
+      case 'dropped':
+        return reply({ code: 'unknown', id })
+      default:
+        return reply({ code: outcome.kind, id })
     }
   }
   const handle = (request: ClientRequest): void => {
     const { kind, id, payload, group = 0 } = request
     const groups = host.groups()
     const driver = groups.served(group)
-    if (driver === undefined) return kind === 'look' ? reply({ code: 'no-data', id }) : notLeader(id, groups.elsewhere(group))
+    if (driver === undefined)
+      return kind === 'look' ? reply({ code: 'no-data', id }) : notLeader(id, groups.elsewhere(group))
     if (kind === 'who-leads') {
       const { isLeader, term, leaderId } = driver.machine.status()
       if (isLeader) reply({ code: 'leading', id, term })
@@ -53,21 +62,47 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
       return
     }
     host.meter.requested()
-    if (waiting >= AGENT_PROCESS_LIMITS.requestsPerClientMax) { reply({ code: 'busy', id }); return }
+    if (waiting >= AGENT_PROCESS_LIMITS.requestsPerClientMax) {
+      reply({ code: 'busy', id })
+      return
+    }
     const isRead = kind === 'read' || kind === 'read-at' || kind === 'look'
-    if (!isRead && !host.accepts(payload)) { reply({ code: 'malformed', id }); return }
+    if (!isRead && !host.accepts(payload)) {
+      reply({ code: 'malformed', id })
+      return
+    }
     waiting += 1
-    if (kind === 'look') return driver.look(payload, (outcome) => { end(id, outcome) }, connection.room)
+    if (kind === 'look')
+      return driver.look(
+        payload,
+        (outcome) => {
+          end(id, outcome)
+        },
+        connection.room,
+      )
     const demand = 'demand' in request ? request.demand : undefined
-    if (isRead) return driver.read(payload, (outcome) => { end(id, outcome) }, connection.room, demand)
+    if (isRead)
+      return driver.read(
+        payload,
+        (outcome) => {
+          end(id, outcome)
+        },
+        connection.room,
+        demand,
+      )
     const proposedAtMs = host.meter.proposed()
-    driver.propose(payload, (outcome) => {
-      host.meter.decided(proposedAtMs, outcome.kind)
-      end(id, outcome)
-    }, (tentative, view) => {
-      const told = host.told(tentative)
-      if (told !== null) reply({ code: 'tentative', id, view, payload: told })
-    }, demand)
+    driver.propose(
+      payload,
+      (outcome) => {
+        host.meter.decided(proposedAtMs, outcome.kind)
+        end(id, outcome)
+      },
+      (tentative, view) => {
+        const told = host.told(tentative)
+        if (told !== null) reply({ code: 'tentative', id, view, payload: told })
+      },
+      demand,
+    )
   }
   host.onClients(1)
   return {
@@ -76,7 +111,9 @@ export function serveClient(connection: ClientConnection, host: RequestHost): Cl
       if (request === undefined) connection.close()
       else handle(request)
     },
-    onClose: () => { host.onClients(-1) },
+    onClose: () => {
+      host.onClients(-1)
+    },
   }
 }
 
@@ -86,7 +123,15 @@ export const turnAway = (connection: ClientConnection): ClientHandlers => ({
     const request = decodeRequest(frame)
     if (request === undefined) return connection.close()
     const { id, kind } = request
-    connection.send(encodeReply(kind === 'read-at' || kind === 'look' ? { code: 'no-data', id } : { code: 'not-leader', id, leaderId: '', host: '', port: 0 }))
+    connection.send(
+      encodeReply(
+        kind === 'read-at' || kind === 'look'
+          ? { code: 'no-data', id }
+          : { code: 'not-leader', id, leaderId: '', host: '', port: 0 },
+      ),
+    )
   },
-  onClose: () => { /* nothing was kept */ },
+  onClose: () => {
+    /* nothing was kept */
+  },
 })

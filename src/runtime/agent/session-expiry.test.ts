@@ -10,8 +10,12 @@ const SWEEP_MS = AGENT_PROCESS_LIMITS.sessionSweepMs
 const AT_ONCE = AGENT_PROCESS_LIMITS.sessionsEndedAtOnceMax
 const id = (number: number): string => number.toString(16).padStart(16, '0')
 
-beforeEach(() => { vi.useFakeTimers() })
-afterEach(() => { vi.useRealTimers() })
+beforeEach(() => {
+  vi.useFakeTimers()
+})
+afterEach(() => {
+  vi.useRealTimers()
+})
 
 /** A member that leads and whose proposals are applied at once, until it is told otherwise. */
 function member() {
@@ -20,17 +24,29 @@ function member() {
   const waiting: (() => void)[] = []
   const propose = (command: Uint8Array, done: (outcome: ProposalOutcome) => void): void => {
     told.proposals += 1
-    const apply = (): void => { done({ kind: 'applied', reply: state.apply(command) }) }
+    const apply = (): void => {
+      done({ kind: 'applied', reply: state.apply(command) })
+    }
     if (told.isBusy) done({ kind: 'busy' })
     else if (told.isStuck) waiting.push(apply)
     else apply()
   }
   const sessions = () => openSessions(state)
-  const expiry = new SessionExpiry({ driver: { machine: { status: () => told }, propose }, sessions, wrap: (command) => command, nowMs: () => performance.now() + told.skewMs })
+  const expiry = new SessionExpiry({
+    driver: { machine: { status: () => told }, propose },
+    sessions,
+    wrap: (command) => command,
+    nowMs: () => performance.now() + told.skewMs,
+  })
   expiry.start()
   return {
-    told, expiry, waiting, state,
-    use: (number: number): void => { state.apply(encodeCommand({ kind: 'open-session', clientId: id(number) })) },
+    told,
+    expiry,
+    waiting,
+    state,
+    use: (number: number): void => {
+      state.apply(encodeCommand({ kind: 'open-session', clientId: id(number) }))
+    },
     open: (): string[] => sessions().map(({ clientId }) => clientId),
   }
 }
@@ -51,7 +67,17 @@ test('a session that nobody uses is ended, one that is used is not', async () =>
 test('its lock goes to whoever waits, with a greater token', async () => {
   const { use, state } = member()
   const acquire = (number: number, sequence: number) =>
-    decodeReply(state.apply(encodeCommand({ kind: 'operate', clientId: id(number), sequence, lowestOutstanding: sequence, operation: { kind: 'acquire', key: 'l', wait: true } })))
+    decodeReply(
+      state.apply(
+        encodeCommand({
+          kind: 'operate',
+          clientId: id(number),
+          sequence,
+          lowestOutstanding: sequence,
+          operation: { kind: 'acquire', key: 'l', wait: true },
+        }),
+      ),
+    )
   use(1)
   use(2)
   expect(acquire(1, 1)).toEqual({ kind: 'granted', token: 1 })

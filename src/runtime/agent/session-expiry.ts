@@ -1,9 +1,9 @@
 /**
- * Ends the sessions of clients that are gone, so that others get the locks they held. Whoever leads watches the uses of all
- * sessions by its own clock, and proposes the end of one that was not used for its time to live.
+ * Ends the sessions of clients that are gone, so that others get the locks they held. Whoever leads watches the uses of
+ * all sessions by its own clock, and proposes the end of one that was not used for its time to live.
  *
- * It looks at its own state, which costs nobody a message: a leader that is behind, or deposed and unaware, proposes the end of a
- * session together with the use that it saw last, and the machine ends no session that was used since.
+ * It looks at its own state, which costs nobody a message: a leader that is behind, or deposed and unaware, proposes
+ * the end of a session together with the use that it saw last, and the machine ends no session that was used since.
  */
 import { encodeCommand, type SessionUse } from '../../core/statemachine'
 import { CLIENT_LIMITS } from '../client'
@@ -43,7 +43,9 @@ export class SessionExpiry {
   }
 
   start(): void {
-    this.timer = setInterval(() => { this.sweep() }, sessionSweepMs)
+    this.timer = setInterval(() => {
+      this.sweep()
+    }, sessionSweepMs)
   }
 
   stop(): void {
@@ -73,7 +75,9 @@ export class SessionExpiry {
       if (!isDue) continue
       left -= 1
       this.underWay += 1
-      driver.propose(wrap(encodeCommand({ kind: 'expire-session', clientId, lastUse })), () => { this.underWay -= 1 })
+      driver.propose(wrap(encodeCommand({ kind: 'expire-session', clientId, lastUse })), () => {
+        this.underWay -= 1
+      })
     }
   }
 }

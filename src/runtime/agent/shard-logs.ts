@@ -1,9 +1,11 @@
 /**
- * The logs of the groups with data: one folder each under `groups`. A list beside them names every log that this node has, so a folder that is
- * missing is damage. A group is listed after its log exists and before it runs, and is taken off the list before its folder is deleted.
+ * The logs of the groups with data: one folder each under `groups`. A list beside them names every log that this node
+ * has, so a folder that is missing is damage. A group is listed after its log exists and before it runs, and is taken
+ * off the list before its folder is deleted.
  *
- * Each log has a mark beside the node's folder, which shows up an older copy of the log (ADR 12). The mark is made after the group is listed, and
- * removed before it is taken off the list. So the mark of a group that is not listed shows up an older copy of the list.
+ * Each log has a mark beside the node's folder, which shows up an older copy of the log (ADR 12). The mark is made
+ * after the group is listed, and removed before it is taken off the list. So the mark of a group that is not listed
+ * shows up an older copy of the list.
  */
 import fs from 'node:fs'
 import path from 'node:path'
@@ -67,7 +69,10 @@ export class ShardLogs implements GroupLogs {
       if (opened.ok) return done(opened)
       // Neither can happen: these logs take no lock, and a foreign one is told as damage.
       const { code } = opened.error
-      done({ ok: false, error: { ...opened.error, code: code === 'wrong-folder' || code === 'in-use' ? 'disk-failed' : code } })
+      done({
+        ok: false,
+        error: { ...opened.error, code: code === 'wrong-folder' || code === 'in-use' ? 'disk-failed' : code },
+      })
     })
   }
 
@@ -88,12 +93,22 @@ export class ShardLogs implements GroupLogs {
       fs.renameSync(folder, folder + ENDED)
       return ok()
     })
-    if (unlisted.ok) fs.rm(folder + ENDED, { recursive: true, force: true }, () => { done() })
+    if (unlisted.ok)
+      fs.rm(folder + ENDED, { recursive: true, force: true }, () => {
+        done()
+      })
     else setImmediate(done)
   }
 
   async closeAll(): Promise<void> {
-    await Promise.all([...this.#wals.keys()].map((group) => new Promise<void>((closed) => { this.close(group, closed) })))
+    await Promise.all(
+      [...this.#wals.keys()].map(
+        (group) =>
+          new Promise<void>((closed) => {
+            this.close(group, closed)
+          }),
+      ),
+    )
   }
 
   #folderOf(group: number): string {
@@ -108,18 +123,32 @@ export class ShardLogs implements GroupLogs {
   #readList(hasLived: boolean): Result<undefined, 'corrupt'> {
     fs.mkdirSync(this.#folder, { recursive: true })
     fs.mkdirSync(this.#marks, { recursive: true, mode: 0o700 })
-    const marked = fs.readdirSync(this.#marks).filter((name) => name.startsWith(MARK)).map((name) => Number(name.slice(MARK.length))).filter(Number.isSafeInteger)
+    const marked = fs
+      .readdirSync(this.#marks)
+      .filter((name) => name.startsWith(MARK))
+      .map((name) => Number(name.slice(MARK.length)))
+      .filter(Number.isSafeInteger)
     const bytes = this.#disk.read(LIST_FILE, LIST_BYTES_MAX)
     if (bytes === null && !hasLived) {
       this.#removeMarks(marked)
       return this.#writeList(new Map())
     }
     const listed = bytes && parseList(bytes)
-    if (listed === null) return fail('corrupt', `The list of its groups is missing or damaged (${path.join(this.#folder, LIST_FILE)}).`, 'Replace this member.')
+    if (listed === null)
+      return fail(
+        'corrupt',
+        `The list of its groups is missing or damaged (${path.join(this.#folder, LIST_FILE)}).`,
+        'Replace this member.',
+      )
     const unlisted = marked.find((group) => !listed.has(group))
-    if (unlisted !== undefined) return olderCopy(`The list of its groups is an older copy: group ${unlisted} is missing (${path.join(this.#folder, LIST_FILE)}).`, this.#marks)
+    if (unlisted !== undefined)
+      return olderCopy(
+        `The list of its groups is an older copy: group ${unlisted} is missing (${path.join(this.#folder, LIST_FILE)}).`,
+        this.#marks,
+      )
     this.#listed = listed
-    for (const name of this.#disk.list()) if (name.endsWith(ENDED)) fs.rmSync(path.join(this.#folder, name), { recursive: true, force: true })
+    for (const name of this.#disk.list())
+      if (name.endsWith(ENDED)) fs.rmSync(path.join(this.#folder, name), { recursive: true, force: true })
     return ok()
   }
 
@@ -142,7 +171,12 @@ export class ShardLogs implements GroupLogs {
   /** Creates and lists the log first if it is not listed. */
   async #openListed(group: number, founders: readonly string[]): Promise<Result<GroupLog, OpenFailureCode>> {
     const { clusterId, nodeId } = this.#start
-    const place = { directory: this.#folderOf(group), identity: { clusterId: `${clusterId}/${group}`, nodeId }, isLocked: true, firstSegmentBytes: AGENT_PROCESS_LIMITS.firstSegmentBytes }
+    const place = {
+      directory: this.#folderOf(group),
+      identity: { clusterId: `${clusterId}/${group}`, nodeId },
+      isLocked: true,
+      firstSegmentBytes: AGENT_PROCESS_LIMITS.firstSegmentBytes,
+    }
     const open: Open = async (options) => {
       const opened = await this.#open(options)
       return opened.ok ? opened : { ok: false, error: inGroup(`group ${group}`, foreignAsDamage(opened.error)) }
@@ -150,7 +184,9 @@ export class ShardLogs implements GroupLogs {
     if (!this.#listed.has(group)) {
       const created = await open(place)
       if (!created.ok) return created
-      await new Promise<void>((closed) => { created.value.wal.close(closed) })
+      await new Promise<void>((closed) => {
+        created.value.wal.close(closed)
+      })
       const listed = attempt(() => this.#writeList(new Map([...this.#listed, [group, founders]])))
       if (!listed.ok) return listed
     }
@@ -163,7 +199,11 @@ export class ShardLogs implements GroupLogs {
 }
 
 const isEntry = (entry: unknown): entry is [number, string[]] =>
-  Array.isArray(entry) && Number.isSafeInteger(entry[0]) && entry[0] > 0 && Array.isArray(entry[1]) && entry[1].every((name) => typeof name === 'string')
+  Array.isArray(entry) &&
+  Number.isSafeInteger(entry[0]) &&
+  entry[0] > 0 &&
+  Array.isArray(entry[1]) &&
+  entry[1].every((name) => typeof name === 'string')
 
 function parseList(bytes: Uint8Array): Listed | null {
   try {

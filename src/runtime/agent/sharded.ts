@@ -31,7 +31,11 @@ type Running = NodeGroups['main'] & { readonly expiry: SessionExpiry }
 /** The table says who leads a group with data, so `prefer` holds for the configuration group only. */
 function protocolOfGroup({ start, shards }: ShardedParts, group: number): Protocol {
   if (group === CONFIGURATION_GROUP) return raftWith(start)
-  return raftWith({ nodeId: start.nodeId, options: { ...start.options, prefer: [] }, forced: shards.forced?.find((each) => each.group === group) ?? null })
+  return raftWith({
+    nodeId: start.nodeId,
+    options: { ...start.options, prefer: [] },
+    forced: shards.forced?.find((each) => each.group === group) ?? null,
+  })
 }
 
 export class ShardedGroups implements NodeGroups {
@@ -52,18 +56,36 @@ export class ShardedGroups implements NodeGroups {
       for (const group of groups) running.get(group)?.wal.flush()
     }
     const opened = ShardMember.open({
-      ...parts, clusterId: start.clusterId, nodeId: start.nodeId, members: start.members.map(claimOf), firstTable: shards.firstTable, timing: start.timing, random: systemRandom,
-      limits: limitsOf(start.options), protocol: (group) => protocolOfGroup(parts, group), freeBytes: () => freeBytesIn(start.directory),
+      ...parts,
+      clusterId: start.clusterId,
+      nodeId: start.nodeId,
+      members: start.members.map(claimOf),
+      firstTable: shards.firstTable,
+      timing: start.timing,
+      random: systemRandom,
+      limits: limitsOf(start.options),
+      protocol: (group) => protocolOfGroup(parts, group),
+      freeBytes: () => freeBytesIn(start.directory),
       configurationLog: { storage: configurationLog.wal, recovered: configurationLog.recovered },
       after: (ms, run) => void (ms > 0 ? setTimeout(run, ms) : setImmediate(run)),
-      send: (to, group, frame) => { transport.sendInTurn(to, group, frame) },
+      send: (to, group, frame) => {
+        transport.sendInTurn(to, group, frame)
+      },
       requestFlush: (group) => {
         if (due.size === 0) setImmediate(endTurn)
         due.add(group)
       },
       onOpened: (group, driver, machine) => {
-        const wal = group === CONFIGURATION_GROUP ? configurationLog.wal : present(logs.walOf(group), 'a group runs on an open log')
-        const expiry = new SessionExpiry({ driver, sessions: () => openSessions(machine), wrap: (command) => command, nowMs })
+        const wal =
+          group === CONFIGURATION_GROUP
+            ? configurationLog.wal
+            : present(logs.walOf(group), 'a group runs on an open log')
+        const expiry = new SessionExpiry({
+          driver,
+          sessions: () => openSessions(machine),
+          wrap: (command) => command,
+          nowMs,
+        })
         running.set(group, { driver, wal, expiry })
         expiry.start()
         onChanged()
@@ -119,7 +141,8 @@ export class ShardedGroups implements NodeGroups {
   }
 
   control({ control, group }: GroupControl, done: (outcome: ControlOutcome) => void): void {
-    if (control.kind === 'change-table') return this.#member.changeTable(new Uint8Array(Buffer.from(control.command, 'base64')), done)
+    if (control.kind === 'change-table')
+      return this.#member.changeTable(new Uint8Array(Buffer.from(control.command, 'base64')), done)
     const driver = this.served(typeof group === 'number' ? group : CONFIGURATION_GROUP)
     if (driver) driver.control(control, done)
     else done({ kind: 'not-leader', leaderId: null })
@@ -135,10 +158,15 @@ export class ShardedGroups implements NodeGroups {
 
   /** The figures of a group with data bear its id, as in `lastTerm.2`. */
   extras(): NodeObservation['extras'] {
-    return Object.fromEntries([...this.#running].flatMap(([group, { driver }]): [string, string | number][] => {
-      const suffix = group === CONFIGURATION_GROUP ? '' : `.${group}`
-      return [[`appliedHash${suffix}`, driver.state.hash()], [`lastTerm${suffix}`, driver.machine.status().lastTerm ?? 0]]
-    }))
+    return Object.fromEntries(
+      [...this.#running].flatMap(([group, { driver }]): [string, string | number][] => {
+        const suffix = group === CONFIGURATION_GROUP ? '' : `.${group}`
+        return [
+          [`appliedHash${suffix}`, driver.state.hash()],
+          [`lastTerm${suffix}`, driver.machine.status().lastTerm ?? 0],
+        ]
+      }),
+    )
   }
 
   stop(): void {

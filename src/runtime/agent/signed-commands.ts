@@ -13,7 +13,15 @@ export class SignedCommands implements StateMachine {
   constructor(inner: StateMachine) {
     const { tentative = null } = inner
     this.#inner = inner
-    this.tentative = tentative && { apply: (bytes) => tentative.apply(commandIn(bytes)), confirm: () => { tentative.confirm() }, undo: () => { tentative.undo() } }
+    this.tentative = tentative && {
+      apply: (bytes) => tentative.apply(commandIn(bytes)),
+      confirm: () => {
+        tentative.confirm()
+      },
+      undo: () => {
+        tentative.undo()
+      },
+    }
   }
 
   apply(bytes: Uint8Array): Uint8Array {

@@ -2,10 +2,20 @@ import { onTestFinished, expect, it } from 'vitest'
 import { createTicker, type Ticker } from './ticker'
 
 /** A clock that the test moves; the timer itself never fires within a test. */
-function ticking(ticksAtOnceMax: number): { readonly ticker: Ticker; readonly clock: { nowMs: number; ticks: number } } {
+function ticking(ticksAtOnceMax: number): {
+  readonly ticker: Ticker
+  readonly clock: { nowMs: number; ticks: number }
+} {
   const clock = { nowMs: 1_000, ticks: 0 }
-  const ticker = createTicker({ tickMs: 100_000, ticksAtOnceMax, nowMs: () => clock.nowMs, tick: () => void (clock.ticks += 1) })
-  onTestFinished(() => { ticker.stop() })
+  const ticker = createTicker({
+    tickMs: 100_000,
+    ticksAtOnceMax,
+    nowMs: () => clock.nowMs,
+    tick: () => void (clock.ticks += 1),
+  })
+  onTestFinished(() => {
+    ticker.stop()
+  })
   return { ticker, clock }
 }
 

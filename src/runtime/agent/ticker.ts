@@ -1,6 +1,9 @@
 export interface Ticker {
   start(): void
-  /** Makes the ticks that are due already. For a lease, before every input: what a pause let come in must not meet a clock that stood still. */
+  /**
+   * Makes the ticks that are due already. For a lease, before every input: what a pause let come in must not meet a
+   * clock that stood still.
+   */
   catchUp(): void
   /** Changes the length of a tick. The next one is a whole tick away. */
   setTickMs(tickMs: number): void

@@ -1,4 +1,7 @@
-/** The health figures of this node. Requests only count and note their time; the rest is done when somebody asks, at most about once a second. */
+/**
+ * The health figures of this node. Requests only count and note their time; the rest is done when somebody asks, at
+ * most about once a second.
+ */
 import fs from 'node:fs'
 import { unknown, type Measured, type Vitals } from '../../core/observation'
 import { HourCount, rounded, SustainedFlushes } from '../../core/series'
@@ -25,7 +28,10 @@ export class VitalsMeter {
   private pending = 0
   private readonly flushes = new WeakMap<object, number>()
   private leaderId: string | null = null
-  private snapshot: { readonly count: number; readonly atMs: Measured<number> } = { count: 0, atMs: unknown('not-measured') }
+  private snapshot: { readonly count: number; readonly atMs: Measured<number> } = {
+    count: 0,
+    atMs: unknown('not-measured'),
+  }
   private vitals: Vitals | null = null
 
   constructor(metered: Metered) {
@@ -56,34 +62,56 @@ export class VitalsMeter {
     if (leaderId !== null && this.leaderId !== null && leaderId !== this.leaderId) this.counts.leaderChanges += 1
     this.leaderId = leaderId ?? this.leaderId
     if (snapshots !== this.snapshot.count) this.snapshot = { count: snapshots, atMs: Date.now() }
-    if (this.vitals === null || this.metered.nowMs() - this.readAtMs >= AGENT_PROCESS_LIMITS.vitalsWindowMs) this.vitals = this.measure()
+    if (this.vitals === null || this.metered.nowMs() - this.readAtMs >= AGENT_PROCESS_LIMITS.vitalsWindowMs)
+      this.vitals = this.measure()
     const flushingMs = Math.max(...this.metered.wals().map((wal) => wal.flushingForMs()))
-    return flushingMs < AGENT_PROCESS_LIMITS.flushHangsAfterMs ? this.vitals : { ...this.vitals, 'flush-sustained-ms': rounded(flushingMs), 'flush-p99-ms': rounded(flushingMs) }
+    return flushingMs < AGENT_PROCESS_LIMITS.flushHangsAfterMs
+      ? this.vitals
+      : { ...this.vitals, 'flush-sustained-ms': rounded(flushingMs), 'flush-p99-ms': rounded(flushingMs) }
   }
 
   private newFlushes(): ReturnType<Wal['flushesAfter']> {
-    return this.metered.wals().map((wal) => {
-      const before = this.flushes.get(wal) ?? 0
-      const flushes = wal.flushesAfter(before)
-      this.flushes.set(wal, before + flushes.count)
-      return flushes
-    }).reduce((all, each) => ({ count: all.count + each.count, p50Ms: slower(all.p50Ms, each.p50Ms), p99Ms: slower(all.p99Ms, each.p99Ms) }))
+    return this.metered
+      .wals()
+      .map((wal) => {
+        const before = this.flushes.get(wal) ?? 0
+        const flushes = wal.flushesAfter(before)
+        this.flushes.set(wal, before + flushes.count)
+        return flushes
+      })
+      .reduce((all, each) => ({
+        count: all.count + each.count,
+        p50Ms: slower(all.p50Ms, each.p50Ms),
+        p99Ms: slower(all.p99Ms, each.p99Ms),
+      }))
   }
 
   private measure(): Vitals {
-    const { metered: { nowMs, certificateEndsAtMs }, counts, commits, readAtMs: fromMs } = this
+    const {
+      metered: { nowMs, certificateEndsAtMs },
+      counts,
+      commits,
+      readAtMs: fromMs,
+    } = this
     const toMs = nowMs()
     const perSecond = (count: number): Measured<number> => rounded((count * 1000) / (toMs - fromMs))
     const { count, p50Ms, p99Ms } = this.newFlushes()
     const vitals: Required<Vitals> = {
-      'flush-p50-ms': rounded(p50Ms), 'flush-p99-ms': rounded(p99Ms), 'flush-sustained-ms': rounded(this.sustained.after({ fromMs, toMs, count, medianMs: p50Ms })),
-      'commit-p50-ms': rounded(commits.percentileMs(0.5)), 'commit-p99-ms': rounded(commits.percentileMs(0.99)),
-      'requests-per-second': perSecond(counts.requests), 'proposals-pending': counts.pendingMax, 'proposals-failed-per-second': perSecond(counts.failed),
+      'flush-p50-ms': rounded(p50Ms),
+      'flush-p99-ms': rounded(p99Ms),
+      'flush-sustained-ms': rounded(this.sustained.after({ fromMs, toMs, count, medianMs: p50Ms })),
+      'commit-p50-ms': rounded(commits.percentileMs(0.5)),
+      'commit-p99-ms': rounded(commits.percentileMs(0.99)),
+      'requests-per-second': perSecond(counts.requests),
+      'proposals-pending': counts.pendingMax,
+      'proposals-failed-per-second': perSecond(counts.failed),
       'leader-changes-per-hour': this.leaderChanges.after(toMs, counts.leaderChanges),
-      'memory-bytes': fromSystem(() => process.memoryUsage.rss()), 'open-files': fromSystem(() => fs.readdirSync('/dev/fd').length - 1),
+      'memory-bytes': fromSystem(() => process.memoryUsage.rss()),
+      'open-files': fromSystem(() => fs.readdirSync('/dev/fd').length - 1),
       // Only the console can tell.
       'clock-offset-ms': unknown('not-measured'),
-      'certificate-ends-at': certificateEndsAtMs, 'snapshot-taken-at': this.snapshot.atMs,
+      'certificate-ends-at': certificateEndsAtMs,
+      'snapshot-taken-at': this.snapshot.atMs,
     }
     commits.clear()
     this.readAtMs = toMs
@@ -92,7 +120,8 @@ export class VitalsMeter {
   }
 }
 
-const slower = (one: number | null, other: number | null): number | null => (one === null ? other : Math.max(one, other ?? 0))
+const slower = (one: number | null, other: number | null): number | null =>
+  one === null ? other : Math.max(one, other ?? 0)
 
 /** A system may have no such figure, or no descriptor left to read it with. */
 function fromSystem(read: () => number): Measured<number> {

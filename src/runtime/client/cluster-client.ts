@@ -1,10 +1,11 @@
 /**
- * Sends operations to whoever leads. While nobody is known to, operations wait here and all members are asked; the claim
- * with the highest term wins. What happens to an operation on the way is decided by what the answer proves: refused means
- * no effect, so it is sent again; no answer means that it may have taken effect, so it is sent again only if repeatable.
+ * Sends operations to whoever leads. While nobody is known to, operations wait here and all members are asked; the
+ * claim with the highest term wins. What happens to an operation on the way is decided by what the answer proves:
+ * refused means no effect, so it is sent again; no answer means that it may have taken effect, so it is sent again only
+ * if repeatable.
  *
- * Some operations need no leader: reads below `strong`, those for one named member, and all where no member leads. They go to the
- * members in turn, and on to the next if one cannot answer.
+ * Some operations need no leader: reads below `strong`, those for one named member, and all where no member leads. They
+ * go to the members in turn, and on to the next if one cannot answer.
  */
 import { assert } from '../../core/base'
 import type { ClientReply } from '../../core/wire'
@@ -19,7 +20,10 @@ export interface ClusterClientOptions {
   /** Of a client of this cluster. */
   readonly credentials: Credentials
   readonly nowMs?: () => number
-  /** Makes it the client of one group of a sharded cluster. The owner of the connections closes them, and calls `disconnected`. */
+  /**
+   * Makes it the client of one group of a sharded cluster. The owner of the connections closes them, and calls
+   * `disconnected`.
+   */
   readonly shard?: {
     readonly group: number
     readonly connections: Connections
@@ -54,13 +58,14 @@ const NONE: ReadonlyMap<string, number> = new Map()
 /** Replies that end an operation, with their code and sentence. */
 const REFUSALS = {
   'too-large': ['too-large', 'The value is larger than the cluster takes.'],
-  'malformed': ['refused', 'The node did not understand the request.'],
-  'leading': ['refused', 'The node did not understand the request.'],
+  malformed: ['refused', 'The node did not understand the request.'],
+  leading: ['refused', 'The node did not understand the request.'],
   'other-lineage': ['other-lineage', 'The session is of another cluster, or from before a forced recovery.'],
   'level-refused': ['level-refused', 'This cluster cannot give that consistency level.'],
 } as const
 
-const mayHaveChanged = ({ operation, maybeDone, inFlight }: Waiting): boolean => operation.kind === 'propose' && (maybeDone || inFlight)
+const mayHaveChanged = ({ operation, maybeDone, inFlight }: Waiting): boolean =>
+  operation.kind === 'propose' && (maybeDone || inFlight)
 
 export class ClusterClient implements OperationClient {
   readonly isLeaderless: boolean
@@ -83,9 +88,20 @@ export class ClusterClient implements OperationClient {
     this.isLeaderless = isLeaderless
     this.nowMs = options.nowMs ?? (() => performance.now())
     this.shard = options.shard
-    this.connections = options.shard?.connections
-      ?? new Connections({ members: options.members, credentials: options.credentials, protocol: '', nowMs: this.nowMs, onEnd: (nodeId) => { this.disconnected(nodeId) } })
-    this.sweepTimer = setInterval(() => { this.sweep() }, CLIENT_LIMITS.sweepIntervalMs)
+    this.connections =
+      options.shard?.connections ??
+      new Connections({
+        members: options.members,
+        credentials: options.credentials,
+        protocol: '',
+        nowMs: this.nowMs,
+        onEnd: (nodeId) => {
+          this.disconnected(nodeId)
+        },
+      })
+    this.sweepTimer = setInterval(() => {
+      this.sweep()
+    }, CLIENT_LIMITS.sweepIntervalMs)
   }
 
   get isIdle(): boolean {
@@ -101,13 +117,33 @@ export class ClusterClient implements OperationClient {
   run(operation: Operation): void {
     if (this.closed || this.all.size >= CLIENT_LIMITS.operationsMax) {
       const code = this.closed ? 'closed' : 'busy'
-      setImmediate(() => { operation.done({ kind: 'failed', code, message: this.closed ? 'The client was closed.' : 'Too many operations wait in this client.' }) })
+      setImmediate(() => {
+        operation.done({
+          kind: 'failed',
+          code,
+          message: this.closed ? 'The client was closed.' : 'Too many operations wait in this client.',
+        })
+      })
       return
     }
     const { kind, member, demand } = operation
-    const isDirect = this.isLeaderless || member !== undefined || (kind === 'read' && demand !== undefined && demand.level !== 'strong') || (kind === 'look' && this.shard !== undefined)
-    const avoided = isDirect ? this.shard?.strangers() ?? null : null
-    const waiting: Waiting = { operation, maybeDone: false, inFlight: false, attempt: 0, finished: false, isDirect, connection: null, avoided, obstacle: null }
+    const isDirect =
+      this.isLeaderless ||
+      member !== undefined ||
+      (kind === 'read' && demand !== undefined && demand.level !== 'strong') ||
+      (kind === 'look' && this.shard !== undefined)
+    const avoided = isDirect ? (this.shard?.strangers() ?? null) : null
+    const waiting: Waiting = {
+      operation,
+      maybeDone: false,
+      inFlight: false,
+      attempt: 0,
+      finished: false,
+      isDirect,
+      connection: null,
+      avoided,
+      obstacle: null,
+    }
     this.all.add(waiting)
     this.dispatch(waiting)
   }
@@ -169,38 +205,66 @@ export class ClusterClient implements OperationClient {
     const { kind, payload, demand } = waiting.operation
     waiting.inFlight = true
     waiting.connection = connection
-    connection.request(kind, payload, (reply) => {
-      // A single member cannot tell what the group will decide.
-      if (waiting.finished || reply?.code === 'tentative') return
-      // A read that was passed on may still be answered by the member that was slow.
-      if (waiting.attempt !== attempt && reply?.code !== 'ok-at') return
-      waiting.inFlight = false
-      if (reply === null) this.lost(waiting, connection)
-      else this.answered(waiting, reply, connection.member.nodeId)
-    }, demand, this.shard?.group)
+    connection.request(
+      kind,
+      payload,
+      (reply) => {
+        // A single member cannot tell what the group will decide.
+        if (waiting.finished || reply?.code === 'tentative') return
+        // A read that was passed on may still be answered by the member that was slow.
+        if (waiting.attempt !== attempt && reply?.code !== 'ok-at') return
+        waiting.inFlight = false
+        if (reply === null) this.lost(waiting, connection)
+        else this.answered(waiting, reply, connection.member.nodeId)
+      },
+      demand,
+      this.shard?.group,
+    )
   }
 
   private answered(waiting: Waiting, reply: Exclude<ClientReply, { code: 'tentative' }>, nodeId: string): void {
     const { kind, member } = waiting.operation
     switch (reply.code) {
-      case 'ok': return this.finish(waiting, { kind: 'ok', reply: reply.payload, repeated: waiting.maybeDone })
-      case 'ok-at': return this.finish(waiting, { kind: 'ok', reply: reply.payload, repeated: waiting.maybeDone, source: { by: [nodeId], ...reply.standing } })
-      case 'busy': return this.elsewhere(waiting, nodeId, `${nodeId} is busy.`)
-      case 'not-yet': return this.elsewhere(waiting, nodeId, `${nodeId} is behind the session, or cut off from the others.`)
+      case 'ok':
+        return this.finish(waiting, { kind: 'ok', reply: reply.payload, repeated: waiting.maybeDone })
+      case 'ok-at':
+        return this.finish(waiting, {
+          kind: 'ok',
+          reply: reply.payload,
+          repeated: waiting.maybeDone,
+          source: { by: [nodeId], ...reply.standing },
+        })
+      case 'busy':
+        return this.elsewhere(waiting, nodeId, `${nodeId} is busy.`)
+      case 'not-yet':
+        return this.elsewhere(waiting, nodeId, `${nodeId} is behind the session, or cut off from the others.`)
       case 'no-data':
         this.doubt(nodeId)
         if (member === undefined) return this.elsewhere(waiting, nodeId, waiting.obstacle)
-        return this.refuse(waiting, 'no-data', this.shard ? `${nodeId} is no member of group ${this.shard.group}.` : `${nodeId} is a witness and holds no data.`)
+        return this.refuse(
+          waiting,
+          'no-data',
+          this.shard
+            ? `${nodeId} is no member of group ${this.shard.group}.`
+            : `${nodeId} is a witness and holds no data.`,
+        )
       case 'not-leader':
       case 'stopped':
         this.doubt(nodeId)
         if (!waiting.isDirect) return this.dispatch(waiting)
-        if (kind === 'propose' && !this.isLeaderless) return this.refuse(waiting, 'not-leader', `${nodeId} does not lead, so it takes no writes.`)
+        if (kind === 'propose' && !this.isLeaderless)
+          return this.refuse(waiting, 'not-leader', `${nodeId} does not lead, so it takes no writes.`)
         return this.elsewhere(waiting, nodeId, `${nodeId} is out of touch with the others.`)
       case 'unknown':
         this.doubt(nodeId)
-        if (waiting.isDirect && kind !== 'propose') return this.elsewhere(waiting, nodeId, `${nodeId} is out of touch with the others.`)
-        return this.maybeAgain(waiting, this.isLeaderless ? `Too few members confirmed the change to ${nodeId}.` : 'The leader lost its place before it could say what became of the operation.')
+        if (waiting.isDirect && kind !== 'propose')
+          return this.elsewhere(waiting, nodeId, `${nodeId} is out of touch with the others.`)
+        return this.maybeAgain(
+          waiting,
+          this.isLeaderless
+            ? `Too few members confirmed the change to ${nodeId}.`
+            : 'The leader lost its place before it could say what became of the operation.',
+        )
       default: {
         const [code, message] = REFUSALS[reply.code]
         this.refuse(waiting, code, message)
@@ -224,7 +288,8 @@ export class ClusterClient implements OperationClient {
   private maybeAgain(waiting: Waiting, why: string): void {
     waiting.maybeDone = true
     // Without one log, a second copy of a change would be a second change.
-    if (waiting.operation.repeatable && !(this.isLeaderless && waiting.operation.kind === 'propose')) this.dispatch(waiting)
+    if (waiting.operation.repeatable && !(this.isLeaderless && waiting.operation.kind === 'propose'))
+      this.dispatch(waiting)
     else this.finish(waiting, { kind: 'unknown', message: why })
   }
 
@@ -245,9 +310,20 @@ export class ClusterClient implements OperationClient {
   }
 
   private expire(waiting: Waiting): void {
-    const { isDirect, obstacle, connection, operation: { member } } = waiting
+    const {
+      isDirect,
+      obstacle,
+      connection,
+      operation: { member },
+    } = waiting
     if (!isDirect || mayHaveChanged(waiting)) this.giveUp(waiting, 'No answer came in time.', 'no-leader')
-    else if (connection?.isOpen === true) this.refuse(waiting, 'not-yet', obstacle ?? `${connection.member.nodeId} has not answered: it may be waiting for the session's writes, or for other members.`)
+    else if (connection?.isOpen === true)
+      this.refuse(
+        waiting,
+        'not-yet',
+        obstacle ??
+          `${connection.member.nodeId} has not answered: it may be waiting for the session's writes, or for other members.`,
+      )
     else if (member === undefined) this.giveUp(waiting, 'No member answered in time.', 'not-yet')
     else this.giveUp(waiting, `${member} cannot be reached.`, 'member-down')
   }
@@ -279,7 +355,9 @@ export class ClusterClient implements OperationClient {
   /** Asks everyone who leads, again and again, until somebody says that it does. */
   private search(): void {
     if (this.searchTimer !== null || this.closed) return
-    this.searchTimer = setInterval(() => { this.askAll() }, CLIENT_LIMITS.searchIntervalMs)
+    this.searchTimer = setInterval(() => {
+      this.askAll()
+    }, CLIENT_LIMITS.searchIntervalMs)
     this.askAll()
   }
 
@@ -294,11 +372,17 @@ export class ClusterClient implements OperationClient {
       const connection = this.connections.to(nodeId)
       if (connection === null) continue
       this.asked.add(nodeId)
-      connection.request('who-leads', EMPTY, (reply) => {
-        this.asked.delete(nodeId)
-        if (reply?.code === 'leading') this.claimed(nodeId, reply.term)
-        else if (reply?.code === 'not-leader') this.connections.lastReason = 'no member leads'
-      }, undefined, this.shard?.group)
+      connection.request(
+        'who-leads',
+        EMPTY,
+        (reply) => {
+          this.asked.delete(nodeId)
+          if (reply?.code === 'leading') this.claimed(nodeId, reply.term)
+          else if (reply?.code === 'not-leader') this.connections.lastReason = 'no member leads'
+        },
+        undefined,
+        this.shard?.group,
+      )
     }
   }
 

@@ -13,7 +13,9 @@ export interface ConnectOptions extends ClusterClientOptions {
   readonly signCommand?: (command: Uint8Array) => Uint8Array
 }
 
-/** A client that decides as the protocol of the cluster asks: on the leader's word, or on equal words of enough members. */
+/**
+ * A client that decides as the protocol of the cluster asks: on the leader's word, or on equal words of enough members.
+ */
 export function connectCluster(options: ConnectOptions): OperationClient {
   if (options.isSharded === true) return new ShardedClient(options)
   const described = options.protocol === undefined ? undefined : PROTOCOLS[options.protocol]

@@ -6,7 +6,10 @@ import { dialMember, type Dialled, type Credentials } from '../trust'
 import { CLIENT_LIMITS } from './limits'
 import type { MemberAddress, Operation } from './types'
 
-/** The reply, or null: the connection ended first, and what became of the request is not known. Tentative replies may come before. */
+/**
+ * The reply, or null: the connection ended first, and what became of the request is not known. Tentative replies may
+ * come before.
+ */
 export type OnReply = (reply: ClientReply | null) => void
 
 export interface ConnectionOptions {
@@ -37,14 +40,24 @@ export class Connection {
     this.heardMs = options.nowMs()
     const { credentials, member, protocol, nowMs } = options
     this.dialled = dialMember({
-      credentials, member, protocol, timeoutMs: CLIENT_LIMITS.dialTimeoutMs, frameBytesMax: CLIENT_LIMITS.frameBytesMax,
+      credentials,
+      member,
+      protocol,
+      timeoutMs: CLIENT_LIMITS.dialTimeoutMs,
+      frameBytesMax: CLIENT_LIMITS.frameBytesMax,
       onWelcome: (socket) => {
         this.socket = socket
-        socket.on('data', () => { this.heardMs = nowMs() })
+        socket.on('data', () => {
+          this.heardMs = nowMs()
+        })
         this.schedule()
       },
-      onFrame: (frame) => { this.answered(frame) },
-      onEnd: (reason) => { this.ending(reason) },
+      onFrame: (frame) => {
+        this.answered(frame)
+      },
+      onEnd: (reason) => {
+        this.ending(reason)
+      },
     })
   }
 
@@ -68,16 +81,26 @@ export class Connection {
   }
 
   /** Queues a request. `onReply` is called exactly once but for tentative replies, never before `request` returns. */
-  request(kind: Operation['kind'] | 'who-leads', payload: Uint8Array, onReply: OnReply, demand?: Demand, group = 0): void {
+  request(
+    kind: Operation['kind'] | 'who-leads',
+    payload: Uint8Array,
+    onReply: OnReply,
+    demand?: Demand,
+    group = 0,
+  ): void {
     if (this.ended) {
-      setImmediate(() => { onReply(null) })
+      setImmediate(() => {
+        onReply(null)
+      })
       return
     }
     const id = this.nextId++
     if (this.pending.size === 0) this.heardMs = this.options.nowMs()
     this.pending.set(id, onReply)
     const isAtLevel = demand !== undefined && (kind === 'propose' || kind === 'read')
-    this.queue.push(encodeRequest(isAtLevel ? { kind: `${kind}-at`, id, demand, payload, group } : { kind, id, payload, group }))
+    this.queue.push(
+      encodeRequest(isAtLevel ? { kind: `${kind}-at`, id, demand, payload, group } : { kind, id, payload, group }),
+    )
     this.schedule()
   }
 

@@ -1,4 +1,7 @@
-/** The connections of a client, one to a member at most, dialled when they are wanted and not again at once after they ended. */
+/**
+ * The connections of a client, one to a member at most, dialled when they are wanted and not again at once after they
+ * ended.
+ */
 import type { Credentials } from '../trust'
 import { Connection } from './connection'
 import { CLIENT_LIMITS } from './limits'
@@ -41,7 +44,10 @@ export class Connections {
     const member = this.members.find((each) => each.nodeId === nodeId)
     if (member === undefined || this.closed || (this.redialAtMs.get(nodeId) ?? 0) > nowMs()) return null
     const connection = new Connection({
-      member, credentials, protocol, nowMs,
+      member,
+      credentials,
+      protocol,
+      nowMs,
       onEnd: (reason) => {
         this.open.delete(nodeId)
         this.redialAtMs.set(nodeId, nowMs() + CLIENT_LIMITS.redialMs)
@@ -53,7 +59,10 @@ export class Connections {
     return connection
   }
 
-  /** Returns the first open connection from the place of `lane` on. Skips silent members and those in `avoided`, and dials on its way. Null if none is left. */
+  /**
+   * Returns the first open connection from the place of `lane` on. Skips silent members and those in `avoided`, and
+   * dials on its way. Null if none is left.
+   */
   next(avoided: ReadonlySet<string> | null, lane = this.turn++): Connection | null {
     const { members } = this
     for (let i = 0; i < members.length; i++) {

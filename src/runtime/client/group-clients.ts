@@ -1,7 +1,18 @@
-/** The way of a client to the groups of a sharded cluster: one connection to each process, and a leader for each group. */
+/**
+ * The way of a client to the groups of a sharded cluster: one connection to each process, and a leader for each group.
+ */
 import { randomFillSync } from 'node:crypto'
 import { continuedRandom } from '../../core/base'
-import { CONFIGURATION_GROUP, groupOf, ROUTER_LIMITS, run, type Answer, type Ask, type Reach, type Router } from '../../core/shards'
+import {
+  CONFIGURATION_GROUP,
+  groupOf,
+  ROUTER_LIMITS,
+  run,
+  type Answer,
+  type Ask,
+  type Reach,
+  type Router,
+} from '../../core/shards'
 import { SHARDED_PROTOCOL } from '../../core/wire'
 import { ClusterClient, type ClusterClientOptions } from './cluster-client'
 import { Connections } from './connections'
@@ -11,7 +22,9 @@ function answerOf(outcome: Outcome, leader: string | null): Answer {
   if (outcome.kind !== 'ok') return outcome
   const { reply, repeated, source } = outcome
   const by = source?.by[0] ?? leader ?? ''
-  return source?.position ? { kind: 'answered', reply, repeated, by, standing: { position: source.position, ageMs: source.ageMs } } : { kind: 'answered', reply, repeated, by }
+  return source?.position
+    ? { kind: 'answered', reply, repeated, by, standing: { position: source.position, ageMs: source.ageMs } }
+    : { kind: 'answered', reply, repeated, by }
 }
 
 function unpredictable(): Reach['random'] {
@@ -36,8 +49,13 @@ export class GroupClients implements Reach {
     this.options = options
     this.router = router
     this.connections = new Connections({
-      members: options.members, credentials: options.credentials, protocol: SHARDED_PROTOCOL, nowMs: this.nowMs,
-      onEnd: (nodeId) => { for (const client of this.clients.values()) client.disconnected(nodeId) },
+      members: options.members,
+      credentials: options.credentials,
+      protocol: SHARDED_PROTOCOL,
+      nowMs: this.nowMs,
+      onEnd: (nodeId) => {
+        for (const client of this.clients.values()) client.disconnected(nodeId)
+      },
     })
   }
 
@@ -50,7 +68,15 @@ export class GroupClients implements Reach {
     const known = this.clients.get(group)
     if (known !== undefined) return known
     this.dropEnded()
-    const client = new ClusterClient({ ...this.options, shard: { group, connections: this.connections, strangers: () => this.strangersTo(group), hasEnded: () => this.findsEnded(group) } })
+    const client = new ClusterClient({
+      ...this.options,
+      shard: {
+        group,
+        connections: this.connections,
+        strangers: () => this.strangersTo(group),
+        hasEnded: () => this.findsEnded(group),
+      },
+    })
     this.clients.set(group, client)
     if (this.closed) client.close()
     return client
@@ -58,7 +84,17 @@ export class GroupClients implements Reach {
 
   ask({ group, kind, payload, demand, member }: Ask, withinMs: number, done: (answer: Answer) => void): void {
     const client = this.of(group)
-    client.run({ kind, payload, demand, member, repeatable: true, deadlineMs: this.nowMs() + withinMs, done: (outcome) => { if (!this.closed) done(answerOf(outcome, client.leader())) } })
+    client.run({
+      kind,
+      payload,
+      demand,
+      member,
+      repeatable: true,
+      deadlineMs: this.nowMs() + withinMs,
+      done: (outcome) => {
+        if (!this.closed) done(answerOf(outcome, client.leader()))
+      },
+    })
   }
 
   after(ms: number, run: () => void): void {
@@ -81,12 +117,19 @@ export class GroupClients implements Reach {
   private strangersTo(group: number): Set<string> | null {
     const table = this.router().knownTable
     const members = table && groupOf(table, group)?.members
-    return members ? new Set(this.connections.members.flatMap(({ nodeId }) => (members.includes(nodeId) ? [] : [nodeId]))) : null
+    return members
+      ? new Set(this.connections.members.flatMap(({ nodeId }) => (members.includes(nodeId) ? [] : [nodeId])))
+      : null
   }
 
   private hasEnded(group: number): boolean {
     const table = this.router().knownTable
-    return table !== null && group !== CONFIGURATION_GROUP && group < table.nextGroupId && groupOf(table, group) === undefined
+    return (
+      table !== null &&
+      group !== CONFIGURATION_GROUP &&
+      group < table.nextGroupId &&
+      groupOf(table, group) === undefined
+    )
   }
 
   /** A group that was removed is as silent as one that elects. Only the table can tell them apart. */

@@ -14,20 +14,33 @@ export interface LevelOptions {
   readonly onSource?: (source: Source) => void
 }
 
-/** Returns a view of `client` whose operations all ask for one level. A view is cheap: it shares the connections of `client`. */
-export function atLevel(client: OperationClient, { level, positions, member, lane, onSource }: LevelOptions): OperationClient {
+/**
+ * Returns a view of `client` whose operations all ask for one level. A view is cheap: it shares the connections of
+ * `client`.
+ */
+export function atLevel(
+  client: OperationClient,
+  { level, positions, member, lane, onSource }: LevelOptions,
+): OperationClient {
   return {
     nowMs: client.nowMs,
     isLeaderless: client.isLeaderless === true,
     shards: client.shards,
     leader: (key) => client.leader(key),
-    setMembers: (members) => { client.setMembers(members) },
+    setMembers: (members) => {
+      client.setMembers(members)
+    },
     outvoted: () => client.outvoted(),
-    close: () => { client.close() },
+    close: () => {
+      client.close()
+    },
     run: (operation) => {
       if (operation.kind === 'look') return client.run({ ...operation, member })
       client.run({
-        ...operation, member, lane, demand: positions.demand(level),
+        ...operation,
+        member,
+        lane,
+        demand: positions.demand(level),
         done: (outcome) => {
           if (outcome.kind === 'ok' && outcome.source !== undefined) {
             if (operation.kind === 'propose') positions.wrote(outcome.source.position)

@@ -10,10 +10,16 @@ export const CLIENT_LIMITS = {
   silenceMs: 300,
   /** After `busy` an operation waits this long. */
   busyPauseMs: 5,
-  /** Where every member answers for itself: those that owe an answer are asked again after this long, doubling up to the second. */
+  /**
+   * Where every member answers for itself: those that owe an answer are asked again after this long, doubling up to the
+   * second.
+   */
   repeatMsMin: 250,
   repeatMsMax: 2_000,
-  /** How long a client that ends waits for the keys of its transaction to be unlocked. After that the groups do it by themselves. */
+  /**
+   * How long a client that ends waits for the keys of its transaction to be unlocked. After that the groups do it by
+   * themselves.
+   */
   settleMsMax: 2_000,
   /** Operations that wait in one client; more are refused as busy. */
   operationsMax: 65_536,

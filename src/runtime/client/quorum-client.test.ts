@@ -7,14 +7,26 @@ import type { MemberAddress, Operation, Outcome } from './types'
 type Behaviour = fixture.Behaviour
 const scripted = (nodeId: string, behaviour: Behaviour) => fixture.scripted(nodeId, behaviour, onTestFinished)
 
-const says = (text: string): Behaviour => (request, reply) => { reply({ code: 'ok', id: request.id, payload: Buffer.from(text) }) }
-const saysTentatively = (text: string, view: number): Behaviour => (request, reply) => { reply({ code: 'tentative', id: request.id, view, payload: Buffer.from(text) }) }
+const says =
+  (text: string): Behaviour =>
+  (request, reply) => {
+    reply({ code: 'ok', id: request.id, payload: Buffer.from(text) })
+  }
+const saysTentatively =
+  (text: string, view: number): Behaviour =>
+  (request, reply) => {
+    reply({ code: 'tentative', id: request.id, view, payload: Buffer.from(text) })
+  }
 /** One behaviour after the other, for the same request. */
-const both = (first: Behaviour, second: Behaviour): Behaviour => (request, reply, socket) => {
-  first(request, reply, socket)
-  second(request, reply, socket)
+const both =
+  (first: Behaviour, second: Behaviour): Behaviour =>
+  (request, reply, socket) => {
+    first(request, reply, socket)
+    second(request, reply, socket)
+  }
+const silent: Behaviour = () => {
+  /* no answer, ever */
 }
-const silent: Behaviour = () => { /* no answer, ever */ }
 
 async function four(behaviours: readonly Behaviour[]) {
   const nodes = await Promise.all(behaviours.map((behaviour, i) => scripted(`n${i + 1}`, behaviour)))
@@ -23,17 +35,28 @@ async function four(behaviours: readonly Behaviour[]) {
 
 function clientOf(members: readonly MemberAddress[]): QuorumClient {
   const client = new QuorumClient({ credentials: fixture.CLIENT, members })
-  onTestFinished(() => { client.close() })
+  onTestFinished(() => {
+    client.close()
+  })
   return client
 }
 
-const run = (client: QuorumClient, text: string, more: Partial<Operation> = {}): Promise<Outcome> => new Promise((done) => {
-  client.run({ kind: 'propose', payload: Buffer.from(text), repeatable: true, deadlineMs: farDeadline(), done, ...more })
-})
+const run = (client: QuorumClient, text: string, more: Partial<Operation> = {}): Promise<Outcome> =>
+  new Promise((done) => {
+    client.run({
+      kind: 'propose',
+      payload: Buffer.from(text),
+      repeatable: true,
+      deadlineMs: farDeadline(),
+      done,
+      ...more,
+    })
+  })
 /** All were asked, and what they said did not decide. */
 const isAskedAgain = (nodes: readonly { readonly proposals: readonly string[] }[]): boolean =>
   nodes.every(({ proposals }) => proposals.length > 0) && nodes.some(({ proposals }) => proposals.length > 1)
-const textOf = (outcome: Outcome): string => (outcome.kind === 'ok' ? Buffer.from(outcome.reply).toString() : outcome.kind)
+const textOf = (outcome: Outcome): string =>
+  outcome.kind === 'ok' ? Buffer.from(outcome.reply).toString() : outcome.kind
 
 test('everybody is asked, and two equal answers of four decide: a liar and a silent member are outvoted', async () => {
   const { nodes, client } = await four([says('lie'), says('truth'), says('truth'), silent])
@@ -44,13 +67,25 @@ test('everybody is asked, and two equal answers of four decide: a liar and a sil
 })
 
 test('no single answer is believed, not even a refusal', async () => {
-  const { nodes, client } = await four([says('lie'), (request, reply) => { reply({ code: 'too-large', id: request.id }) }, silent, silent])
+  const { nodes, client } = await four([
+    says('lie'),
+    (request, reply) => {
+      reply({ code: 'too-large', id: request.id })
+    },
+    silent,
+    silent,
+  ])
   expect(await pastDeadline(run(client, 'a'), () => isAskedAgain(nodes))).toMatchObject({ kind: 'unknown' })
-  expect(await run(client, 'a', { kind: 'read', deadlineMs: performance.now() + 300 })).toMatchObject({ kind: 'failed', code: 'no-leader' })
+  expect(await run(client, 'a', { kind: 'read', deadlineMs: performance.now() + 300 })).toMatchObject({
+    kind: 'failed',
+    code: 'no-leader',
+  })
 })
 
 test('enough refusals are believed', async () => {
-  const large: Behaviour = (request, reply) => { reply({ code: 'too-large', id: request.id }) }
+  const large: Behaviour = (request, reply) => {
+    reply({ code: 'too-large', id: request.id })
+  }
   const { client } = await four([large, large, says('a'), silent])
   expect(await run(client, 'a')).toMatchObject({ kind: 'failed', code: 'too-large' })
 })
@@ -59,10 +94,14 @@ test('who owes an answer is asked again, and what may not be repeated is not', a
   const { nodes, client } = await four([silent, silent, silent, silent])
   const repeated = run(client, 'again')
   const once = run(client, 'once', { repeatable: false })
-  await expect.poll(() => nodes.every(({ proposals }) => proposals.filter((text) => text === 'again').length > 1)).toBe(true)
+  await expect
+    .poll(() => nodes.every(({ proposals }) => proposals.filter((text) => text === 'again').length > 1))
+    .toBe(true)
   for (const node of nodes) node.behave(says('done'))
   expect(await repeated).toMatchObject({ kind: 'ok', repeated: true })
-  expect(await pastDeadline(once, () => nodes.every(({ proposals }) => proposals.includes('once')))).toMatchObject({ kind: 'unknown' })
+  expect(await pastDeadline(once, () => nodes.every(({ proposals }) => proposals.includes('once')))).toMatchObject({
+    kind: 'unknown',
+  })
   expect(nodes[0]?.proposals.filter((text) => text === 'once')).toHaveLength(1)
 })
 
@@ -76,7 +115,10 @@ test('reads that differ because the state moved on are read again, and nobody is
 
 test('a member that went down and came back takes part again', async () => {
   let torn = 0
-  const tears: Behaviour = (_request, _reply, socket) => { torn += 1; socket.destroy() }
+  const tears: Behaviour = (_request, _reply, socket) => {
+    torn += 1
+    socket.destroy()
+  }
   const { nodes, client } = await four([tears, tears, tears, says('done')])
   const waiting = run(client, 'a')
   await expect.poll(() => torn).toBeGreaterThan(3)
@@ -94,15 +136,28 @@ test('closing ends what waits, and refuses what comes', async () => {
 })
 
 test('tentative answers of a quorum in one view are taken, and those of fewer or of different views are not', async () => {
-  const { client } = await four([saysTentatively('done', 2), saysTentatively('done', 2), saysTentatively('done', 2), silent])
+  const { client } = await four([
+    saysTentatively('done', 2),
+    saysTentatively('done', 2),
+    saysTentatively('done', 2),
+    silent,
+  ])
   expect(textOf(await run(client, 'a'))).toBe('done')
-  const { nodes, client: other } = await four([saysTentatively('done', 2), saysTentatively('done', 2), saysTentatively('done', 1), silent])
+  const { nodes, client: other } = await four([
+    saysTentatively('done', 2),
+    saysTentatively('done', 2),
+    saysTentatively('done', 1),
+    silent,
+  ])
   expect(await pastDeadline(run(other, 'a'), () => isAskedAgain(nodes))).toMatchObject({ kind: 'unknown' })
 })
 
 test('the last word of a member may be another one than its tentative answer, and accuses nobody', async () => {
   const { client } = await four([
-    both(saysTentatively('undone', 0), says('done')), both(saysTentatively('undone', 0), says('done')), both(saysTentatively('done', 1), says('done')), silent,
+    both(saysTentatively('undone', 0), says('done')),
+    both(saysTentatively('undone', 0), says('done')),
+    both(saysTentatively('done', 1), says('done')),
+    silent,
   ])
   expect(textOf(await run(client, 'a'))).toBe('done')
   expect(client.outvoted().size).toBe(0)

@@ -1,8 +1,8 @@
 /**
- * For a group in which members may lie (Castro and Liskov, section 4.1): every operation goes to all members, and counts as
- * answered once f + 1 of them say the same (`ReplyQuorum`), since one of those is honest, or once a quorum does of what it executed
- * tentatively in one view (section 5.1.2). What is not answered is sent again, which a session makes safe.
- * No single member is believed in anything: not in an answer, not in a refusal.
+ * For a group in which members may lie (Castro and Liskov, section 4.1): every operation goes to all members, and
+ * counts as answered once f + 1 of them say the same (`ReplyQuorum`), since one of those is honest, or once a quorum
+ * does of what it executed tentatively in one view (section 5.1.2). What is not answered is sent again, which a session
+ * makes safe. No single member is believed in anything: not in an answer, not in a refusal.
  */
 import { assert } from '../../core/base'
 import { ReplyQuorum } from '../../core/pbft'
@@ -73,20 +73,42 @@ export class QuorumClient implements OperationClient {
     assert(options.members.length > 0, 'a client knows at least one member')
     this.signCommand = options.signCommand ?? ((command) => command)
     this.nowMs = options.nowMs ?? (() => performance.now())
-    this.connections = new Connections({ members: options.members, credentials: options.credentials, protocol: 'pbft', nowMs: this.nowMs })
-    this.sweepTimer = setInterval(() => { this.sweep() }, CLIENT_LIMITS.sweepIntervalMs)
+    this.connections = new Connections({
+      members: options.members,
+      credentials: options.credentials,
+      protocol: 'pbft',
+      nowMs: this.nowMs,
+    })
+    this.sweepTimer = setInterval(() => {
+      this.sweep()
+    }, CLIENT_LIMITS.sweepIntervalMs)
     for (const { nodeId } of this.connections.members) this.connections.to(nodeId)
   }
 
   run(operation: Operation): void {
     if (this.closed || this.all.size >= CLIENT_LIMITS.operationsMax) {
       const code = this.closed ? 'closed' : 'busy'
-      setImmediate(() => { operation.done({ kind: 'failed', code, message: this.closed ? 'The client was closed.' : 'Too many operations wait in this client.' }) })
+      setImmediate(() => {
+        operation.done({
+          kind: 'failed',
+          code,
+          message: this.closed ? 'The client was closed.' : 'Too many operations wait in this client.',
+        })
+      })
       return
     }
     const payload = operation.kind === 'propose' ? this.signCommand(operation.payload) : operation.payload
     const asking: Asking = {
-      operation, payload, replies: this.newQuorum(), answered: new Set(), contradicting: new Set(), owing: new Set(), sent: false, repeats: 0, repeatAtMs: this.nowMs() + CLIENT_LIMITS.repeatMsMin, finished: false,
+      operation,
+      payload,
+      replies: this.newQuorum(),
+      answered: new Set(),
+      contradicting: new Set(),
+      owing: new Set(),
+      sent: false,
+      repeats: 0,
+      repeatAtMs: this.nowMs() + CLIENT_LIMITS.repeatMsMin,
+      finished: false,
     }
     this.all.add(asking)
     for (const { nodeId } of this.connections.members) this.ask(asking, nodeId)
@@ -134,7 +156,8 @@ export class QuorumClient implements OperationClient {
     if (word !== null) {
       asking.answered.add(nodeId)
       const decided = asking.replies.add(nodeId, word)
-      // Of a write that was sent once there is one answer, whenever it is given; what is read may honestly be older or newer.
+      // Of a write that was sent once there is one answer, whenever it is given; what is read may honestly be older or
+      // newer.
       if (asking.operation.kind === 'propose' && asking.repeats === 0) this.countContradictions(asking)
       if (decided !== null && !asking.finished) this.decided(asking, decided)
     }
@@ -142,7 +165,11 @@ export class QuorumClient implements OperationClient {
   }
 
   /** Its last word is owed still; that it may be another one is no contradiction. */
-  private answeredTentatively(asking: Asking, nodeId: string, reply: Extract<ClientReply, { code: 'tentative' }>): void {
+  private answeredTentatively(
+    asking: Asking,
+    nodeId: string,
+    reply: Extract<ClientReply, { code: 'tentative' }>,
+  ): void {
     const word = wordOf(reply)
     const decided = word === null ? null : asking.replies.addTentative(nodeId, word, reply.view)
     if (decided !== null && !asking.finished) this.decided(asking, decided)
@@ -158,9 +185,17 @@ export class QuorumClient implements OperationClient {
 
   private decided(asking: Asking, word: Uint8Array): void {
     const [code] = word
-    if (code === WORDS.ok) this.finish(asking, { kind: 'ok', reply: word.subarray(1), repeated: asking.repeats > 0, ...(asking.operation.demand && { source: sourceOf(asking) }) })
-    else if (code === WORDS['too-large']) this.finish(asking, { kind: 'failed', code: 'too-large', message: 'The value is larger than the cluster takes.' })
-    else this.finish(asking, { kind: 'failed', code: 'refused', message: 'The members did not understand the request.' })
+    if (code === WORDS.ok)
+      this.finish(asking, {
+        kind: 'ok',
+        reply: word.subarray(1),
+        repeated: asking.repeats > 0,
+        ...(asking.operation.demand && { source: sourceOf(asking) }),
+      })
+    else if (code === WORDS['too-large'])
+      this.finish(asking, { kind: 'failed', code: 'too-large', message: 'The value is larger than the cluster takes.' })
+    else
+      this.finish(asking, { kind: 'failed', code: 'refused', message: 'The members did not understand the request.' })
   }
 
   private newQuorum(): ReplyQuorum {
@@ -169,26 +204,34 @@ export class QuorumClient implements OperationClient {
 
   /** Those that owe an answer are asked again; where answers differ too much to decide, all are. */
   private repeat(asking: Asking): void {
-    asking.repeatAtMs = this.nowMs() + Math.min(CLIENT_LIMITS.repeatMsMax, CLIENT_LIMITS.repeatMsMin * 2 ** asking.repeats)
+    asking.repeatAtMs =
+      this.nowMs() + Math.min(CLIENT_LIMITS.repeatMsMax, CLIENT_LIMITS.repeatMsMin * 2 ** asking.repeats)
     if (asking.sent && !asking.operation.repeatable) return
     if (asking.sent) asking.repeats += 1
     if (asking.replies.isSplit) {
       asking.replies = this.newQuorum()
       asking.answered.clear()
     }
-    for (const { nodeId } of this.connections.members) if (!asking.answered.has(nodeId) && !this.isComing(asking, nodeId)) this.ask(asking, nodeId)
+    for (const { nodeId } of this.connections.members)
+      if (!asking.answered.has(nodeId) && !this.isComing(asking, nodeId)) this.ask(asking, nodeId)
   }
 
   /** Large answers take their time: a member that is busy with them is not asked to read the same again. */
   private isComing({ operation, owing }: Asking, nodeId: string): boolean {
     const connection = this.connections.get(nodeId)
-    return operation.kind === 'read' && owing.has(nodeId) && connection !== undefined && connection.silentForMs() < CLIENT_LIMITS.silenceMs
+    return (
+      operation.kind === 'read' &&
+      owing.has(nodeId) &&
+      connection !== undefined &&
+      connection.silentForMs() < CLIENT_LIMITS.silenceMs
+    )
   }
 
   private sweep(): void {
     const now = this.nowMs()
     for (const asking of this.all) {
-      if (asking.operation.deadlineMs <= now) this.giveUp(asking, 'Too few members gave the same answer in time.', 'no-leader')
+      if (asking.operation.deadlineMs <= now)
+        this.giveUp(asking, 'Too few members gave the same answer in time.', 'no-leader')
       else if (asking.repeatAtMs <= now) this.repeat(asking)
     }
     if (!this.closed) for (const { nodeId } of this.connections.members) this.connections.to(nodeId)

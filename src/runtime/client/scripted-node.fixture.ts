@@ -10,12 +10,21 @@ export type Behaviour = (request: ClientRequest, reply: (reply: ClientReply) => 
 export const CLIENT = credentialsOf('client', 'clients')
 
 /** A node that does as told with every request. */
-export async function scripted(nodeId: string, behaviour: Behaviour, onEnd: (end: () => void) => void): Promise<MemberAddress & { readonly proposals: string[]; behave(next: Behaviour): void }> {
+export async function scripted(
+  nodeId: string,
+  behaviour: Behaviour,
+  onEnd: (end: () => void) => void,
+): Promise<MemberAddress & { readonly proposals: string[]; behave(next: Behaviour): void }> {
   let current = behaviour
   const proposals: string[] = []
-  const quiet = (): void => { /* not looked at */ }
+  const quiet = (): void => {
+    /* not looked at */
+  }
   const entrance = new Entrance({
-    credentials: credentialsOf('peer', nodeId), protocol: 'raft', log: { info: quiet, warn: quiet, error: quiet }, refusalOf: () => null,
+    credentials: credentialsOf('peer', nodeId),
+    protocol: 'raft',
+    log: { info: quiet, warn: quiet, error: quiet },
+    refusalOf: () => null,
     admit: (_hello, socket) => ({
       frameBytesMax: 1024 * 1024,
       onClose: quiet,
@@ -23,12 +32,28 @@ export async function scripted(nodeId: string, behaviour: Behaviour, onEnd: (end
         const request = decodeRequest(frame)
         if (request === undefined) throw new Error('a client sends requests')
         if (request.kind === 'propose') proposals.push(Buffer.from(request.payload).toString())
-        current(request, (reply) => { socket.write(framed([encodeReply(reply)])) }, socket)
+        current(
+          request,
+          (reply) => {
+            socket.write(framed([encodeReply(reply)]))
+          },
+          socket,
+        )
       },
     }),
   })
   const port = await entrance.listen('127.0.0.1', 0)
   if (!port.ok) throw new Error(port.error.message)
-  onEnd(() => { entrance.close(() => false, quiet) })
-  return { nodeId, host: '127.0.0.1', port: port.value, proposals, behave: (next) => { current = next } }
+  onEnd(() => {
+    entrance.close(() => false, quiet)
+  })
+  return {
+    nodeId,
+    host: '127.0.0.1',
+    port: port.value,
+    proposals,
+    behave: (next) => {
+      current = next
+    },
+  }
 }

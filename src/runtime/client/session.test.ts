@@ -10,8 +10,12 @@ const ID = '00000000000000aa'
 /** The first byte of a command. */
 const KINDS: Readonly<Record<number, string>> = { 1: 'renewed', 2: 'operated', 3: 'closed' }
 
-beforeEach(() => { vi.useFakeTimers() })
-afterEach(() => { vi.useRealTimers() })
+beforeEach(() => {
+  vi.useFakeTimers()
+})
+afterEach(() => {
+  vi.useRealTimers()
+})
 
 const says = (reply: Reply): Outcome => ({ kind: 'ok', reply: encodeReply(reply), repeated: false })
 const silent = null
@@ -22,19 +26,34 @@ function cluster(answer: Outcome | null = says({ kind: 'done' })) {
   const state = { answer, asked, times: [] as number[] }
   const begunMs = performance.now()
   const client: OperationClient = {
-    nowMs: () => performance.now(), leader: () => null, setMembers: () => undefined, outvoted: () => new Map(), close: () => undefined,
+    nowMs: () => performance.now(),
+    leader: () => null,
+    setMembers: () => undefined,
+    outvoted: () => new Map(),
+    close: () => undefined,
     run: ({ payload, deadlineMs, done }: Operation) => {
       asked.push(KINDS[payload[0] ?? 0] ?? '?')
       state.times.push(performance.now() - begunMs)
       const outcome = state.answer
-      if (outcome === null) setTimeout(() => { done({ kind: 'unknown', message: 'No answer came in time.' }) }, deadlineMs - performance.now())
-      else setTimeout(() => { done(outcome) }, 1)
+      if (outcome === null)
+        setTimeout(() => {
+          done({ kind: 'unknown', message: 'No answer came in time.' })
+        }, deadlineMs - performance.now())
+      else
+        setTimeout(() => {
+          done(outcome)
+        }, 1)
     },
   }
   const losses: string[] = []
   const session = new Session(client, ID)
-  session.onLost = (why) => { losses.push(why) }
-  const put = (): Promise<unknown> => new Promise((done) => { session.write({ kind: 'put', key: 'k', value: Uint8Array.of(1) }, performance.now() + 1_000, done) })
+  session.onLost = (why) => {
+    losses.push(why)
+  }
+  const put = (): Promise<unknown> =>
+    new Promise((done) => {
+      session.write({ kind: 'put', key: 'k', value: Uint8Array.of(1) }, performance.now() + 1_000, done)
+    })
   return { state, session, losses, put }
 }
 
@@ -99,7 +118,10 @@ test.each(['leave', 'close'] as const)('after %s it renews nothing more', async 
   const { state, session, losses } = cluster()
   const ended: boolean[] = []
   if (way === 'leave') session.leave()
-  else session.close(performance.now() + 1_000, (isEnded) => { ended.push(isEnded) })
+  else
+    session.close(performance.now() + 1_000, (isEnded) => {
+      ended.push(isEnded)
+    })
   await vi.advanceTimersByTimeAsync(2 * LIFE_MS)
   expect([state.asked, ended]).toEqual(way === 'leave' ? [[], []] : [['closed'], [true]])
   expect([session.state, losses, vi.getTimerCount()]).toEqual(['left', [], 0])
@@ -108,7 +130,9 @@ test.each(['leave', 'close'] as const)('after %s it renews nothing more', async 
 test('a close that nobody answered is not taken for certain', async () => {
   const { session } = cluster(silent)
   const ended: boolean[] = []
-  session.close(performance.now() + 1_000, (isEnded) => { ended.push(isEnded) })
+  session.close(performance.now() + 1_000, (isEnded) => {
+    ended.push(isEnded)
+  })
   await vi.advanceTimersByTimeAsync(1_100)
   expect(ended).toEqual([false])
 })
@@ -121,7 +145,9 @@ test('a session of a client that was closed ends its own timer', async () => {
 
 test('operations are answered in the words of the machine, and a limit is no misunderstanding', async () => {
   const { state, session, put } = cluster(says({ kind: 'granted', token: 7 }))
-  const granted = new Promise((done) => { session.operate({ kind: 'acquire', key: 'l', wait: false }, performance.now() + 1_000, done) })
+  const granted = new Promise((done) => {
+    session.operate({ kind: 'acquire', key: 'l', wait: false }, performance.now() + 1_000, done)
+  })
   await vi.advanceTimersByTimeAsync(10)
   expect(await granted).toEqual({ kind: 'answered', reply: { kind: 'granted', token: 7 } })
   state.answer = says({ kind: 'limit-reached' })

@@ -1,10 +1,10 @@
 /**
- * A logical client with exactly-once writes: the state machine remembers the answers of a session, so an operation that is
- * sent again after a lost answer is applied once (Ongaro's thesis, section 6.3).
+ * A logical client with exactly-once writes: the state machine remembers the answers of a session, so an operation that
+ * is sent again after a lost answer is applied once (Ongaro's thesis, section 6.3).
  *
- * A session that is not used for its time to live is ended by the cluster, and its locks go to others. So an open one that is idle
- * renews itself, and one that went so long without an answer takes itself for lost: the cluster counts from when a use was applied,
- * which is never before it was sent.
+ * A session that is not used for its time to live is ended by the cluster, and its locks go to others. So an open one
+ * that is idle renews itself, and one that went so long without an answer takes itself for lost: the cluster counts
+ * from when a use was applied, which is never before it was sent.
  */
 import type { Failed } from '../../core/shards'
 import { decodeReply, encodeCommand, type Operation, type Reply } from '../../core/statemachine'
@@ -13,7 +13,11 @@ import type { OperationClient, Outcome } from './types'
 
 /** It certainly had no effect. After `session-expired` a new session is needed. */
 interface NoEffect extends Failed {
-  readonly code: 'session-expired' | 'too-many-outstanding' | 'limit-reached' | Extract<Outcome, { kind: 'failed' }>['code']
+  readonly code:
+    | 'session-expired'
+    | 'too-many-outstanding'
+    | 'limit-reached'
+    | Extract<Outcome, { kind: 'failed' }>['code']
 }
 
 /** It may or may not have taken effect, or still may. */
@@ -37,7 +41,10 @@ export type WriteOutcome =
 /** What is answered by done, or by why not. */
 export type WriteOperation = Exclude<Operation, { kind: 'acquire' | 'release' | 'dequeue' | 'add' }>
 
-/** `expired`: the cluster said so. `unheard`: for its whole time to live nothing was answered, so that it may have been ended. */
+/**
+ * `expired`: the cluster said so. `unheard`: for its whole time to live nothing was answered, so that it may have been
+ * ended.
+ */
 export type SessionLoss = 'expired' | 'unheard'
 
 const TIME_TO_LIVE_MS = CLIENT_LIMITS.sessionTimeToLiveMs
@@ -77,7 +84,13 @@ export class Session {
     const sequence = this.nextSequence++
     this.outstanding.add(sequence)
     const [lowestOutstanding] = this.outstanding
-    const payload = encodeCommand({ kind: 'operate', clientId: this.clientId, sequence, lowestOutstanding: lowestOutstanding ?? sequence, operation })
+    const payload = encodeCommand({
+      kind: 'operate',
+      clientId: this.clientId,
+      sequence,
+      lowestOutstanding: lowestOutstanding ?? sequence,
+      operation,
+    })
     // With shards only the configuration group knows this session, and only locks go there.
     const isUse = this.client.shards === undefined || operation.kind === 'acquire' || operation.kind === 'release'
     this.send(payload, deadlineMs, isUse, (outcome, reply) => {
@@ -89,7 +102,9 @@ export class Session {
 
   /** The same for what has no answer of its own. */
   write(operation: WriteOperation, deadlineMs: number, done: (outcome: WriteOutcome) => void): void {
-    this.operate(operation, deadlineMs, (outcome) => { done(writeOutcome(outcome)) })
+    this.operate(operation, deadlineMs, (outcome) => {
+      done(writeOutcome(outcome))
+    })
   }
 
   /** Renews it no more: it ends by itself once its time is over. */
@@ -103,7 +118,10 @@ export class Session {
   close(deadlineMs: number, done: (isEnded: boolean) => void): void {
     this.leave()
     this.client.run({
-      kind: 'propose', payload: encodeCommand({ kind: 'close-session', clientId: this.clientId }), repeatable: true, deadlineMs,
+      kind: 'propose',
+      payload: encodeCommand({ kind: 'close-session', clientId: this.clientId }),
+      repeatable: true,
+      deadlineMs,
       done: (outcome) => {
         const kind = outcome.kind === 'ok' ? decodeReply(outcome.reply)?.kind : undefined
         done(kind === 'done' || kind === 'not-found')
@@ -111,11 +129,19 @@ export class Session {
     })
   }
 
-  private send(payload: Uint8Array, deadlineMs: number, isUse: boolean, done: (outcome: Outcome, reply: Reply | null) => void): void {
+  private send(
+    payload: Uint8Array,
+    deadlineMs: number,
+    isUse: boolean,
+    done: (outcome: Outcome, reply: Reply | null) => void,
+  ): void {
     const sentMs = this.client.nowMs()
     if (isUse) this.sentMs = sentMs
     this.client.run({
-      kind: 'propose', payload, repeatable: true, deadlineMs,
+      kind: 'propose',
+      payload,
+      repeatable: true,
+      deadlineMs,
       done: (outcome) => {
         const reply = outcome.kind === 'ok' ? decodeReply(outcome.reply) : null
         if (reply?.kind === 'session-expired') this.lose('expired')
@@ -128,11 +154,16 @@ export class Session {
   private renew(): void {
     this.isRenewing = true
     // Opening it again is finding it open, and a use of it.
-    this.send(encodeCommand({ kind: 'open-session', clientId: this.clientId }), this.client.nowMs() + RENEW_AFTER_MS, true, (outcome) => {
-      this.isRenewing = false
-      if (outcome.kind === 'failed' && outcome.code === 'closed') this.leave()
-      else this.schedule()
-    })
+    this.send(
+      encodeCommand({ kind: 'open-session', clientId: this.clientId }),
+      this.client.nowMs() + RENEW_AFTER_MS,
+      true,
+      (outcome) => {
+        this.isRenewing = false
+        if (outcome.kind === 'failed' && outcome.code === 'closed') this.leave()
+        else this.schedule()
+      },
+    )
   }
 
   private lose(why: SessionLoss): void {
@@ -147,7 +178,12 @@ export class Session {
     if (this.current !== 'open') return
     const lostMs = this.answeredMs + TIME_TO_LIVE_MS
     const dueMs = this.isRenewing ? lostMs : Math.min(lostMs, this.sentMs + RENEW_AFTER_MS)
-    this.timer = setTimeout(() => { this.wake() }, Math.max(1, dueMs - this.client.nowMs())).unref()
+    this.timer = setTimeout(
+      () => {
+        this.wake()
+      },
+      Math.max(1, dueMs - this.client.nowMs()),
+    ).unref()
   }
 
   private wake(): void {
@@ -166,7 +202,14 @@ export function operationOutcome(reply: Reply | null, isRepeated: boolean): Oper
     case 'session-expired':
     case 'too-many-outstanding':
       if (isRepeated) return { kind: 'unknown', message: 'The session expired before the answer came.' }
-      return { kind: 'failed', code: reply.kind, message: reply.kind === 'session-expired' ? 'The session has expired.' : 'The session has too many operations outstanding.' }
+      return {
+        kind: 'failed',
+        code: reply.kind,
+        message:
+          reply.kind === 'session-expired'
+            ? 'The session has expired.'
+            : 'The session has too many operations outstanding.',
+      }
     case 'already-answered':
       return { kind: 'unknown', message: 'The answer was given up before it came.' }
     case 'malformed':

@@ -1,10 +1,29 @@
 /**
- * Makes a sharded cluster look like one group. Operations on keys go through the router, which has sessions of its own in the groups. So the session of a
- * caller is needed only for locks: it is opened in the configuration group with its first lock, and a lost configuration group stops nothing else.
+ * Makes a sharded cluster look like one group. Operations on keys go through the router, which has sessions of its own
+ * in the groups. So the session of a caller is needed only for locks: it is opened in the configuration group with its
+ * first lock, and a lost configuration group stops nothing else.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { CONFIGURATION_GROUP, openSessionAt, ownerOf, Router, run, slotOf, groupOf, type Procedure, type Routed, type Wish } from '../../core/shards'
-import { BARE, decodeCommand, decodeQuery, encodeReply, unpackClientId, type Operation as Change } from '../../core/statemachine'
+import {
+  CONFIGURATION_GROUP,
+  openSessionAt,
+  ownerOf,
+  Router,
+  run,
+  slotOf,
+  groupOf,
+  type Procedure,
+  type Routed,
+  type Wish,
+} from '../../core/shards'
+import {
+  BARE,
+  decodeCommand,
+  decodeQuery,
+  encodeReply,
+  unpackClientId,
+  type Operation as Change,
+} from '../../core/statemachine'
 import type { ClusterClientOptions } from './cluster-client'
 import { GroupClients } from './group-clients'
 import { CLIENT_LIMITS } from './limits'
@@ -15,14 +34,25 @@ const CLOSED = 'The client was closed.'
 const DONE: Outcome = { kind: 'ok', reply: BARE.done, repeated: false }
 /** The router asks each group for its own place. */
 const ANY_PLACE: Outcome = { kind: 'ok', reply: encodeReply({ kind: 'number', value: 0 }), repeated: false }
-const NOT_ROUTED: Outcome = { kind: 'failed', code: 'refused', message: 'A sharded cluster does not take this request.' }
+const NOT_ROUTED: Outcome = {
+  kind: 'failed',
+  code: 'refused',
+  message: 'A sharded cluster does not take this request.',
+}
 
 function outcomeOf(routed: Routed): Outcome {
   if (routed.kind === 'unknown') return routed
-  if (routed.kind === 'failed') return { ...routed, code: routed.code === 'session-expired' ? 'busy' : routed.code as FailureCode }
+  if (routed.kind === 'failed')
+    return { ...routed, code: routed.code === 'session-expired' ? 'busy' : (routed.code as FailureCode) }
   const { reply, by, standing, group } = routed
-  const outcome = { kind: 'ok', reply: reply.kind === 'done' ? BARE.done : encodeReply(reply), repeated: false } as const
-  return standing === undefined ? outcome : { ...outcome, source: { by, ...standing, ...(group !== null && { group }) } }
+  const outcome = {
+    kind: 'ok',
+    reply: reply.kind === 'done' ? BARE.done : encodeReply(reply),
+    repeated: false,
+  } as const
+  return standing === undefined
+    ? outcome
+    : { ...outcome, source: { by, ...standing, ...(group !== null && { group }) } }
 }
 
 export class ShardedClient implements OperationClient, Shards {
@@ -46,15 +76,26 @@ export class ShardedClient implements OperationClient, Shards {
     const { kind, payload, deadlineMs, demand, member } = operation
     const wish = { untilMs: deadlineMs, demand, member }
     if (this.closed) return answerSoon(operation, { kind: 'failed', code: 'closed', message: CLOSED })
-    if (this.endings.size >= CLIENT_LIMITS.operationsMax) return answerSoon(operation, { kind: 'failed', code: 'busy', message: 'Too many operations wait in this client.' })
+    if (this.endings.size >= CLIENT_LIMITS.operationsMax)
+      return answerSoon(operation, {
+        kind: 'failed',
+        code: 'busy',
+        message: 'Too many operations wait in this client.',
+      })
     if (kind !== 'propose') {
       const query = decodeQuery(payload)
-      if (query === null || query.kind === 'place') return answerSoon(operation, query === null ? NOT_ROUTED : ANY_PLACE)
-      return this.route(operation, this.router.query(query, kind === 'look' ? { ...wish, demand: { level: 'eventual', after: null } } : wish))
+      if (query === null || query.kind === 'place')
+        return answerSoon(operation, query === null ? NOT_ROUTED : ANY_PLACE)
+      return this.route(
+        operation,
+        this.router.query(query, kind === 'look' ? { ...wish, demand: { level: 'eventual', after: null } } : wish),
+      )
     }
     const command = decodeCommand(payload)
-    if (command === null || command.kind === 'ask' || command.kind === 'expire-session') return answerSoon(operation, NOT_ROUTED)
-    if ('operation' in command) return this.change(operation, command.operation, command.kind === 'once' ? null : command.clientId, wish)
+    if (command === null || command.kind === 'ask' || command.kind === 'expire-session')
+      return answerSoon(operation, NOT_ROUTED)
+    if ('operation' in command)
+      return this.change(operation, command.operation, command.kind === 'once' ? null : command.clientId, wish)
     const clientId = unpackClientId(command.clientId)
     if (!this.lockSessions.has(clientId)) return answerSoon(operation, DONE)
     if (command.kind === 'close-session') this.lockSessions.delete(clientId)
@@ -62,7 +103,9 @@ export class ShardedClient implements OperationClient, Shards {
   }
 
   carryOut<Value>(procedure: (router: Router) => Procedure<Value>, ifClosed: Value): Promise<Value> {
-    return new Promise((resolve) => { this.start(procedure(this.router), ifClosed, resolve) })
+    return new Promise((resolve) => {
+      this.start(procedure(this.router), ifClosed, resolve)
+    })
   }
 
   async settle(): Promise<void> {
@@ -105,11 +148,15 @@ export class ShardedClient implements OperationClient, Shards {
 
   private lock(operation: Operation, clientId: string): void {
     if (this.lockSessions.has(clientId)) return this.toConfiguration(operation)
-    this.start(openSessionAt(CONFIGURATION_GROUP, clientId, operation.deadlineMs - this.nowMs()), { kind: 'failed', code: 'closed', message: CLOSED }, (failure) => {
-      if (failure !== null) return operation.done(outcomeOf(failure))
-      this.lockSessions.add(clientId)
-      this.toConfiguration(operation)
-    })
+    this.start(
+      openSessionAt(CONFIGURATION_GROUP, clientId, operation.deadlineMs - this.nowMs()),
+      { kind: 'failed', code: 'closed', message: CLOSED },
+      (failure) => {
+        if (failure !== null) return operation.done(outcomeOf(failure))
+        this.lockSessions.add(clientId)
+        this.toConfiguration(operation)
+      },
+    )
   }
 
   private toConfiguration({ kind, payload, repeatable, deadlineMs, done }: Operation): void {
@@ -117,7 +164,13 @@ export class ShardedClient implements OperationClient, Shards {
   }
 
   private route({ kind, done }: Operation, procedure: Procedure<Routed>): void {
-    this.start(procedure, kind === 'propose' ? { kind: 'unknown', message: CLOSED } : { kind: 'failed', code: 'closed', message: CLOSED }, (routed) => { done(outcomeOf(routed)) })
+    this.start(
+      procedure,
+      kind === 'propose' ? { kind: 'unknown', message: CLOSED } : { kind: 'failed', code: 'closed', message: CLOSED },
+      (routed) => {
+        done(outcomeOf(routed))
+      },
+    )
   }
 
   /** Calls `done` exactly once, never before it returns. */

@@ -1,14 +1,16 @@
 /**
  * One write and one fdatasync. The file has its length already, so the flush has no metadata to journal.
  *
- * Handing a flush to another thread and back costs two wake-ups, which on a quiet machine with a fast disk take as long as
- * the flush itself and stand in every commit. So while the disk answers fast, small flushes run on this thread; one slow
- * answer sends them back to the other thread, where a disk that stalls holds up nobody's heartbeats.
+ * Handing a flush to another thread and back costs two wake-ups, which on a quiet machine with a fast disk take as long
+ * as the flush itself and stand in every commit. So while the disk answers fast, small flushes run on this thread; one
+ * slow answer sends them back to the other thread, where a disk that stalls holds up nobody's heartbeats.
  */
 import fs from 'node:fs'
 
 export const FLUSH_LIMITS = {
-  /** Larger writes are handed to another thread: copying takes time, and the system may hold up who dirties many pages. */
+  /**
+   * Larger writes are handed to another thread: copying takes time, and the system may hold up who dirties many pages.
+   */
   directBytesMax: 64 * 1024,
   /** Flushes run on this thread while they take less than this on average ... */
   directMeanMsMax: 0.6,
@@ -37,8 +39,16 @@ export class DirectFlushes {
   }
 }
 
-/** Calls `durable` once all of `data` is on the disk at `position`, or with what went wrong; never before it returns. */
-export function writeDurably(fd: number, data: Uint8Array, position: number, flushes: DirectFlushes, durable: Flushed): void {
+/**
+ * Calls `durable` once all of `data` is on the disk at `position`, or with what went wrong; never before it returns.
+ */
+export function writeDurably(
+  fd: number,
+  data: Uint8Array,
+  position: number,
+  flushes: DirectFlushes,
+  durable: Flushed,
+): void {
   const begunMs = performance.now()
   const ended = (error: unknown): void => {
     flushes.took(performance.now() - begunMs)

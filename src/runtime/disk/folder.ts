@@ -1,4 +1,7 @@
-/** A folder as the disk of a log. A file is made under a temporary name and renamed once it is durable, so a file with the name of another one is always whole. */
+/**
+ * A folder as the disk of a log. A file is made under a temporary name and renamed once it is durable, so a file with
+ * the name of another one is always whole.
+ */
 import fs from 'node:fs'
 import path from 'node:path'
 import { crc32 } from 'node:zlib'
@@ -6,7 +9,10 @@ import type { Disk, DiskFile } from '../ports'
 import { DirectFlushes, overwrite, writeDurably } from './flusher'
 import type { FolderLock } from './lock'
 
-/** Zeros are written and flushed in pieces of this size: one large flush would stand in the way of the log's own for its whole length. */
+/**
+ * Zeros are written and flushed in pieces of this size: one large flush would stand in the way of the log's own for its
+ * whole length.
+ */
 const ZERO_BYTES_PER_WRITE = 512 * 1024
 const UNFINISHED = '.new'
 const PIECE_BYTES = 64 * 1024
@@ -56,8 +62,20 @@ export class FolderDisk implements Disk {
     this.syncNames()
   }
 
-  create(name: string, data: Uint8Array, bytes: number, created: (error: unknown, file: DiskFile | null) => void): void {
-    this.make(name, data, bytes).then((file) => { setImmediate(created, null, file) }, (error: unknown) => { setImmediate(created, error, null) })
+  create(
+    name: string,
+    data: Uint8Array,
+    bytes: number,
+    created: (error: unknown, file: DiskFile | null) => void,
+  ): void {
+    this.make(name, data, bytes).then(
+      (file) => {
+        setImmediate(created, null, file)
+      },
+      (error: unknown) => {
+        setImmediate(created, error, null)
+      },
+    )
   }
 
   private async make(name: string, data: Uint8Array, bytes: number): Promise<DiskFile> {
@@ -89,7 +107,9 @@ export class FolderDisk implements Disk {
   }
 
   removeAside(name: string, ended: () => void): void {
-    fs.unlink(this.pathOf(name), () => { ended() })
+    fs.unlink(this.pathOf(name), () => {
+      ended()
+    })
   }
 
   soon(run: () => void): void {
@@ -154,7 +174,10 @@ class FolderFile implements DiskFile {
   }
 }
 
-/** A segment is mostly zeros, and records that were read keep all of it alive. Memory that is never written to costs nothing, so zeros are not copied. */
+/**
+ * A segment is mostly zeros, and records that were read keep all of it alive. Memory that is never written to costs
+ * nothing, so zeros are not copied.
+ */
 function readSparsely(file: string, bytes: number): Uint8Array {
   const [content, piece, zeros] = [Buffer.alloc(bytes), Buffer.alloc(PIECE_BYTES), Buffer.alloc(PIECE_BYTES)]
   const descriptor = fs.openSync(file, 'r')

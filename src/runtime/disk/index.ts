@@ -11,13 +11,21 @@ export { FolderDisk, NO_LOCK }
 
 interface FolderOptions extends Omit<OpenOptions, 'newId' | 'outside'> {
   readonly directory: string
-  /** A file outside `directory`, by which an older copy of the whole folder is recognised. The folder of that file holds marks only. */
+  /**
+   * A file outside `directory`, by which an older copy of the whole folder is recognised. The folder of that file holds
+   * marks only.
+   */
   readonly outsideMark?: string
   /** True if the caller holds the lock of a folder around `directory`. */
   readonly isLocked?: boolean
 }
 
-export async function openWal({ directory, outsideMark: place, isLocked = false, ...options }: FolderOptions): Promise<Result<OpenedWal, OpenFailureCode>> {
+export async function openWal({
+  directory,
+  outsideMark: place,
+  isLocked = false,
+  ...options
+}: FolderOptions): Promise<Result<OpenedWal, OpenFailureCode>> {
   try {
     fs.mkdirSync(directory, { recursive: true })
     const locked = isLocked ? ok(NO_LOCK) : await lockFolder(directory)
@@ -25,7 +33,10 @@ export async function openWal({ directory, outsideMark: place, isLocked = false,
     const disk = new FolderDisk(directory, locked.value)
     const outside = place === undefined ? undefined : { place: path.dirname(place), file: disk.openOutside(place) }
     const opened = openLog(disk, { ...options, outside, newId: randomBytes(8).toString('hex') })
-    if (!opened.ok) await new Promise<void>((closed) => { disk.close(closed) })
+    if (!opened.ok)
+      await new Promise<void>((closed) => {
+        disk.close(closed)
+      })
     return opened
   } catch (error) {
     return { ok: false, error: storageFailure(error, 'opening the data folder') }

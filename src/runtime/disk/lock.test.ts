@@ -7,14 +7,21 @@ import { lockFolder } from './lock'
 
 function newFolder(): string {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-lock-'))
-  onTestFinished(() => { fs.rmSync(folder, { recursive: true }) })
+  onTestFinished(() => {
+    fs.rmSync(folder, { recursive: true })
+  })
   return folder
 }
 
 /** Lets `starters` ask for the lock at once, releases it, and returns how many got it. */
 async function holders(folder: string, starters: number): Promise<number> {
-  const locks = (await Promise.all(Array.from({ length: starters }, () => lockFolder(folder)))).flatMap((each) => (each.ok ? [each.value] : []))
-  for (const lock of locks) await new Promise<void>((released) => { lock.release(released) })
+  const locks = (await Promise.all(Array.from({ length: starters }, () => lockFolder(folder)))).flatMap((each) =>
+    each.ok ? [each.value] : [],
+  )
+  for (const lock of locks)
+    await new Promise<void>((released) => {
+      lock.release(released)
+    })
   return locks.length
 }
 
@@ -23,7 +30,9 @@ describe.runIf(process.platform === 'linux')('the lock of a folder', () => {
     const folder = newFolder()
     const { dev, ino } = fs.statSync(folder, { bigint: true })
     const squatter = net.createServer().listen(`\0quorate-${dev}-${ino}`)
-    onTestFinished(() => { squatter.close() })
+    onTestFinished(() => {
+      squatter.close()
+    })
     expect(await holders(folder, 1)).toBe(1)
   })
 
@@ -44,8 +53,11 @@ describe.runIf(process.platform === 'linux')('the lock of a folder', () => {
     const folder = newFolder()
     await lockFolder(folder)
     const [own = ''] = fs.readdirSync(folder)
-    const ofParent = (startTicks: string): string => path.join(folder, own.replace(/^lock-\d+-\d+/, `lock-${process.ppid}-${startTicks}`))
-    const live = ofParent(fs.readFileSync(`/proc/${process.ppid}/stat`, 'utf8').split(') ').at(-1)?.split(' ')[19] ?? '')
+    const ofParent = (startTicks: string): string =>
+      path.join(folder, own.replace(/^lock-\d+-\d+/, `lock-${process.ppid}-${startTicks}`))
+    const live = ofParent(
+      fs.readFileSync(`/proc/${process.ppid}/stat`, 'utf8').split(') ').at(-1)?.split(' ')[19] ?? '',
+    )
     fs.renameSync(path.join(folder, own), live)
     expect(await holders(folder, 1)).toBe(0)
     fs.renameSync(live, ofParent('0'))

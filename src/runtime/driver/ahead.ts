@@ -1,4 +1,7 @@
-/** What a machine lets the driver execute before it is decided: at most the commands of one index, which are then decided or undone. */
+/**
+ * What a machine lets the driver execute before it is decided: at most the commands of one index, which are then
+ * decided or undone.
+ */
 import { assert } from '../../core/base'
 import type { Committed, Tentative } from '../../core/machine'
 import type { StateMachine } from '../../core/statemachine'
@@ -31,8 +34,8 @@ export class Ahead {
   }
 
   /**
-   * Does nothing if the state machine cannot take commands back. The answers tell clients that they rest on what is not decided yet; the machine's
-   * last word on a proposal comes with its decision.
+   * Does nothing if the state machine cannot take commands back. The answers tell clients that they rest on what is not
+   * decided yet; the machine's last word on a proposal comes with its decision.
    */
   execute(tentative: Tentative, proposals: Proposals): void {
     assert(this.#standing === null, 'one tentative execution stands at a time')
@@ -51,7 +54,10 @@ export class Ahead {
     const standing = this.#standing
     if (standing === null) return NONE
     const decided = committed.filter(({ index, command }) => command !== null && index === standing.index)
-    assert(committed[0]?.index === standing.index && decided.length === standing.commands.length, 'what is decided is what was executed before')
+    assert(
+      committed[0]?.index === standing.index && decided.length === standing.commands.length,
+      'what is decided is what was executed before',
+    )
     this.#standing = null
     this.confirmed++
     this.#stateMachine.tentative?.confirm()

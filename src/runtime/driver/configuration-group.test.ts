@@ -13,16 +13,39 @@ function threeVoters() {
   const groups = IDS.map((nodeId, seed) => {
     const log: LogRecord[] = []
     const opened = ConfigurationGroup.open({
-      nodeId, members: IDS.map((id) => ({ id, name: id, address: id, voter: true })), timing: { tickMs: 15, electionTicks: 10, heartbeatTicks: 3 }, random: seededRandom(seed), recovered: [],
+      nodeId,
+      members: IDS.map((id) => ({ id, name: id, address: id, voter: true })),
+      timing: { tickMs: 15, electionTicks: 10, heartbeatTicks: 3 },
+      random: seededRandom(seed),
+      recovered: [],
       storage: {
         append: (records, done) => {
-          queue.push(() => { done(ok()) })
+          queue.push(() => {
+            done(ok())
+          })
           return records.map((record) => log.push(record) - 1)
         },
-        read: (location) => present(log[location], 'a record'), release: () => undefined, bytesUsed: () => 0,
+        read: (location) => present(log[location], 'a record'),
+        release: () => undefined,
+        bytesUsed: () => 0,
       },
-      transport: { send: (to, frame) => { if (!cutOff.has(to) && !cutOff.has(nodeId)) queue.push(() => { at(to).driver.receive(nodeId, frame) }) }, statistics: () => [] },
-      requestFlush: () => queue.push(() => { at(nodeId).flush() }), keys: ['data'], told: (_key, bytes) => { told[nodeId] = utf8Decode(bytes) },
+      transport: {
+        send: (to, frame) => {
+          if (!cutOff.has(to) && !cutOff.has(nodeId))
+            queue.push(() => {
+              at(to).driver.receive(nodeId, frame)
+            })
+        },
+        statistics: () => [],
+      },
+      requestFlush: () =>
+        queue.push(() => {
+          at(nodeId).flush()
+        }),
+      keys: ['data'],
+      told: (_key, bytes) => {
+        told[nodeId] = utf8Decode(bytes)
+      },
     })
     return present(opened.ok ? opened.value : null, 'an empty log opens')
   })
@@ -33,7 +56,9 @@ function threeVoters() {
     }
   }
   pass(60)
-  const propose = (id: string, expected: string | null, next: string): void => { at(id).propose('data', expected === null ? null : utf8Encode(expected), utf8Encode(next)) }
+  const propose = (id: string, expected: string | null, next: string): void => {
+    at(id).propose('data', expected === null ? null : utf8Encode(expected), utf8Encode(next))
+  }
   return { cutOff, told, pass, propose, leader: present(at('n1').driver.status().leaderId, 'a leader') }
 }
 

@@ -1,6 +1,17 @@
 import { describe, expect, it } from 'vitest'
 import { ok, seededRandom, utf8Encode, type Result } from '../../core/base'
-import { decodeMessage, encodeEntries, encodeHardState, encodeMessage, raftProtocol, RECORD_TYPES, type Entry, type Message, type RaftMachine, type RaftOptions } from '../../core/raft'
+import {
+  decodeMessage,
+  encodeEntries,
+  encodeHardState,
+  encodeMessage,
+  raftProtocol,
+  RECORD_TYPES,
+  type Entry,
+  type Message,
+  type RaftMachine,
+  type RaftOptions,
+} from '../../core/raft'
 import { encodeCommand, encodeQuery, ReplicatedMachine } from '../../core/statemachine'
 import type { LogRecord, RecoveredRecord, Room, Storage, StorageFailureCode } from '../ports'
 import { Driver, type DriverLimits, type ProposalOutcome, type ReadOutcome } from './index'
@@ -19,7 +30,13 @@ class Bench {
   readonly driver: Driver<RaftMachine>
 
   /** `joins`: it is to be added to the group of its peers, and does not know yet as what. */
-  constructor(peers: readonly string[] = [], limits: Partial<DriverLimits> = {}, recovered: RecoveredRecord[] = [], options: Partial<RaftOptions> = {}, joins = false) {
+  constructor(
+    peers: readonly string[] = [],
+    limits: Partial<DriverLimits> = {},
+    recovered: RecoveredRecord[] = [],
+    options: Partial<RaftOptions> = {},
+    joins = false,
+  ) {
     this.records.push(...recovered)
     const storage: Storage = {
       append: (records, done) => {
@@ -33,17 +50,31 @@ class Bench {
       bytesUsed: () => 0,
     }
     const opened = Driver.open({
-      protocol: raftProtocol(options), groupId: 'g', nodeId: 'a', members: ['a', ...peers].map((id) => ({ id, name: id, address: id, voter: id !== 'a' || !joins })),
-      timing: { tickMs: 10, electionTicks: 5, heartbeatTicks: 1 }, random: seededRandom(1), storage, recovered, limits,
-      transport: { send: (to, frame) => void this.sent.push({ to, message: decodeMessage(frame) as Message }), statistics: () => [] },
-      stateMachine: new ReplicatedMachine(), requestFlush: () => { this.flushes++ }, nowMs: () => (this.#nowMs += this.stepMs),
+      protocol: raftProtocol(options),
+      groupId: 'g',
+      nodeId: 'a',
+      members: ['a', ...peers].map((id) => ({ id, name: id, address: id, voter: id !== 'a' || !joins })),
+      timing: { tickMs: 10, electionTicks: 5, heartbeatTicks: 1 },
+      random: seededRandom(1),
+      storage,
+      recovered,
+      limits,
+      transport: {
+        send: (to, frame) => void this.sent.push({ to, message: decodeMessage(frame) as Message }),
+        statistics: () => [],
+      },
+      stateMachine: new ReplicatedMachine(),
+      requestFlush: () => {
+        this.flushes++
+      },
+      nowMs: () => (this.#nowMs += this.stepMs),
     })
     if (!opened.ok) throw new Error(opened.error.message)
     this.driver = opened.value
   }
 
   settle(): void {
-    for (let seen = -1; seen !== this.flushes; ) {
+    for (let seen = -1; seen !== this.flushes;) {
       seen = this.flushes
       this.driver.flush()
       for (const done of this.writes.splice(0)) done(ok())
@@ -77,9 +108,14 @@ class Bench {
 
 const CLIENT = '0000000000000001'
 const open = encodeCommand({ kind: 'open-session', clientId: CLIENT })
-const put = (sequence: number): Uint8Array => encodeCommand({
-  kind: 'operate', clientId: CLIENT, sequence, lowestOutstanding: sequence, operation: { kind: 'put', key: 'x', value: utf8Encode(String(sequence)) },
-})
+const put = (sequence: number): Uint8Array =>
+  encodeCommand({
+    kind: 'operate',
+    clientId: CLIENT,
+    sequence,
+    lowestOutstanding: sequence,
+    operation: { kind: 'put', key: 'x', value: utf8Encode(String(sequence)) },
+  })
 const entry = (index: number, term: number): Entry => ({ index, term, kind: 'command', data: put(index) })
 
 it('a node asks for one flush until it gets it', () => {
@@ -125,7 +161,9 @@ describe('limits', () => {
     bench.lead()
     for (let i = 0; i < 20; i++) bench.propose(put(i + 1))
     bench.settle()
-    const sizes = bench.records.filter((record) => record.type === RECORD_TYPES.entries).map((record) => record.payload.length)
+    const sizes = bench.records
+      .filter((record) => record.type === RECORD_TYPES.entries)
+      .map((record) => record.payload.length)
     expect(Math.max(...sizes)).toBeLessThanOrEqual(200)
     expect(sizes.length).toBeGreaterThan(5)
   })
@@ -140,7 +178,15 @@ describe('large replies', () => {
     const bench = new Bench([], limits)
     bench.lead()
     bench.propose(open)
-    bench.propose(encodeCommand({ kind: 'operate', clientId: CLIENT, sequence: 1, lowestOutstanding: 1, operation: { kind: 'put', key: 'x', value } }))
+    bench.propose(
+      encodeCommand({
+        kind: 'operate',
+        clientId: CLIENT,
+        sequence: 1,
+        lowestOutstanding: 1,
+        operation: { kind: 'put', key: 'x', value },
+      }),
+    )
     bench.settle()
     return bench
   }
@@ -164,21 +210,32 @@ describe('large replies', () => {
     expect(reads.flat()).toEqual(reads.map(() => ({ kind: 'answered', reply: Uint8Array.of(7, ...value) })))
   })
 
-  it.each(['read', 'look', 'command'] as const)('that are slow to make end the turn, however few their bytes: %s', (kind) => {
-    const bench = holder({ replyMsMax: 2, timedReplyBytesMin: value.length })
-    bench.stepMs = 1
-    const query = { kind: 'get', key: 'x' } as const
-    const outcomes: unknown[] = []
-    for (let i = 0; i < REPLIES; i++) {
-      if (kind === 'command') bench.driver.propose(encodeCommand({ kind: 'ask', query }), (outcome) => outcomes.push(outcome))
-      else bench.driver[kind](encodeQuery(query), (outcome) => outcomes.push(outcome), () => 'free')
-    }
-    expect(turnsOf(bench, [outcomes])).toEqual([2, 4, 6, 8, 10])
-  })
+  it.each(['read', 'look', 'command'] as const)(
+    'that are slow to make end the turn, however few their bytes: %s',
+    (kind) => {
+      const bench = holder({ replyMsMax: 2, timedReplyBytesMin: value.length })
+      bench.stepMs = 1
+      const query = { kind: 'get', key: 'x' } as const
+      const outcomes: unknown[] = []
+      for (let i = 0; i < REPLIES; i++) {
+        if (kind === 'command')
+          bench.driver.propose(encodeCommand({ kind: 'ask', query }), (outcome) => outcomes.push(outcome))
+        else
+          bench.driver[kind](
+            encodeQuery(query),
+            (outcome) => outcomes.push(outcome),
+            () => 'free',
+          )
+      }
+      expect(turnsOf(bench, [outcomes])).toEqual([2, 4, 6, 8, 10])
+    },
+  )
 
   it('to commands too, and no read overtakes them', () => {
     const bench = holder()
-    const asked = Array.from({ length: REPLIES }, () => bench.propose(encodeCommand({ kind: 'ask', query: { kind: 'get', key: 'x' } })))
+    const asked = Array.from({ length: REPLIES }, () =>
+      bench.propose(encodeCommand({ kind: 'ask', query: { kind: 'get', key: 'x' } })),
+    )
     bench.propose(put(2))
     bench.driver.flush()
     for (const done of bench.writes.splice(0)) done(ok())
@@ -192,7 +249,13 @@ describe('large replies', () => {
     const bench = holder()
     const outcomes: string[] = []
     let room: Room = 'full'
-    const ask = (): void => { bench.driver.read(encodeQuery({ kind: 'get', key: 'x' }), ({ kind }) => outcomes.push(kind), () => room) }
+    const ask = (): void => {
+      bench.driver.read(
+        encodeQuery({ kind: 'get', key: 'x' }),
+        ({ kind }) => outcomes.push(kind),
+        () => room,
+      )
+    }
     ask()
     bench.settle()
     const other = bench.read('x')
@@ -212,7 +275,12 @@ describe('large replies', () => {
     const bench = new Bench([], { readsWaitingMax: 4 })
     bench.lead()
     const outcomes: string[] = []
-    for (let i = 0; i < 4; i++) bench.driver.read(encodeQuery({ kind: 'get', key: 'x' }), ({ kind }) => outcomes.push(kind), () => 'full')
+    for (let i = 0; i < 4; i++)
+      bench.driver.read(
+        encodeQuery({ kind: 'get', key: 'x' }),
+        ({ kind }) => outcomes.push(kind),
+        () => 'full',
+      )
     bench.settle()
     expect(outcomes).toEqual(['busy', 'busy'])
     const other = bench.read('x')
@@ -229,7 +297,12 @@ describe('a follower', () => {
     bench.hear('b', { kind: 'heartbeat-request', term: 1, commit: 0, readRound: 0 })
     bench.settle()
     const { peers, strangers } = bench.driver.statistics()
-    expect([peers['b']?.malformed, strangers, peers['b']?.received['heartbeat-request'], peers['b']?.sent['heartbeat-response']]).toEqual([1, 1, 1, 1])
+    expect([
+      peers['b']?.malformed,
+      strangers,
+      peers['b']?.received['heartbeat-request'],
+      peers['b']?.sent['heartbeat-response'],
+    ]).toEqual([1, 1, 1, 1])
   })
 })
 
@@ -239,10 +312,18 @@ it('a witness takes snapshots without a state, so that it does not forget that i
   bench.hear('b', { kind: 'append-request', term: 1, prevIndex: 0, prevTerm: 0, commit: 2, entries: stripped })
   bench.settle()
   expect(bench.driver.statistics().snapshots.newest).toMatchObject({ index: 2, stateBytes: 0, chunks: 0 })
-  const again = new Bench(['b'], {}, bench.records.map((record, location) => ({ ...record, location })), {}, true)
+  const again = new Bench(
+    ['b'],
+    {},
+    bench.records.map((record, location) => ({ ...record, location })),
+    {},
+    true,
+  )
   expect(again.driver.status().appliedIndex).toBe(2)
   again.hear('b', { kind: 'append-request', term: 1, prevIndex: 2, prevTerm: 1, commit: 3, entries: [entry(3, 1)] })
-  expect(() => { again.settle() }).toThrow('keeps no state')
+  expect(() => {
+    again.settle()
+  }).toThrow('keeps no state')
 })
 
 it('a witness answers no read, also not one that it was asked for before it knew what it is', () => {
@@ -251,14 +332,21 @@ it('a witness answers no read, also not one that it was asked for before it knew
   const place = { kind: 'append-request', term: 1, prevIndex: 0, prevTerm: 0, commit: 0 } as const
   bench.hear('b', { ...place, entries: [{ index: 1, term: 1, kind: 'stripped', data: new Uint8Array(0) }] })
   bench.settle()
-  const asked = (kind: 'read-request' | 'propose-request'): number => bench.sent.flatMap(({ message }) => (message.kind === kind && 'id' in message ? [message.id] : [])).at(-1) ?? 0
+  const asked = (kind: 'read-request' | 'propose-request'): number =>
+    bench.sent.flatMap(({ message }) => (message.kind === kind && 'id' in message ? [message.id] : [])).at(-1) ?? 0
   bench.driver.read(encodeQuery({ kind: 'get', key: 'k' }), ({ kind }) => outcomes.push(`read ${kind}`))
   bench.driver.propose(utf8Encode('c'), ({ kind }) => outcomes.push(`proposal ${kind}`))
   bench.settle()
   bench.hear('b', { kind: 'read-response', term: 1, id: asked('read-request'), index: 2 })
   bench.hear('b', { kind: 'propose-response', term: 1, id: asked('propose-request'), firstIndex: 2, accepted: 1 })
   bench.settle()
-  bench.hear('b', { ...place, prevIndex: 1, prevTerm: 1, commit: 2, entries: [{ index: 2, term: 1, kind: 'stripped', data: new Uint8Array(0) }] })
+  bench.hear('b', {
+    ...place,
+    prevIndex: 1,
+    prevTerm: 1,
+    commit: 2,
+    entries: [{ index: 2, term: 1, kind: 'stripped', data: new Uint8Array(0) }],
+  })
   bench.settle()
   expect(outcomes.sort()).toEqual(['proposal unknown', 'read dropped'])
   bench.driver.read(encodeQuery({ kind: 'get', key: 'k' }), (outcome) => outcomes.push(JSON.stringify(outcome)))
@@ -277,7 +365,10 @@ describe('recovery', () => {
     }
   }
   const entries = (...list: Entry[]): LogRecord => ({ type: RECORD_TYPES.entries, payload: encodeEntries(list) })
-  const hardState = (term: number, commit: number): LogRecord => ({ type: RECORD_TYPES.hardState, payload: encodeHardState({ term, vote: null, commit }) })
+  const hardState = (term: number, commit: number): LogRecord => ({
+    type: RECORD_TYPES.hardState,
+    payload: encodeHardState({ term, vote: null, commit }),
+  })
 
   it('lets later entries replace earlier ones and takes for committed only what was known to be', () => {
     const status = openWith(entries(entry(1, 1), entry(2, 1), entry(3, 1)), hardState(2, 1), entries(entry(2, 2)))

@@ -1,21 +1,31 @@
 /**
  * Carries out the effects of a protocol machine, in this order: PERSIST, THEN SEND, THEN APPLY.
  *
- * 1. Persist: the write is started first. Messages that speak of it (votes, acknowledgements) leave in its completion, never
- *    before. A failed write stops the node for good: what the disk holds is no longer known.
+ * 1. Persist: the write is started first. Messages that speak of it (votes, acknowledgements) leave in its completion,
+ *    never before. A failed write stops the node for good: what the disk holds is no longer known.
  * 2. Send: messages that need no write, among them a leader's entries, which travel while its own disk works.
- * 3. Apply: decided commands, whose replies go to their clients; then reads that are safe. Snapshots stand in the same order: one that
- *    comes from another member replaces the state before what is decided behind it is applied, and nothing is applied until it is
- *    durable here; one that is taken is of the state behind the last command applied.
- * 4. Execute ahead, where the machine allows it: what may be undone comes behind all that speaks of the state, and is decided or
- *    undone before anything else happens to it.
+ * 3. Apply: decided commands, whose replies go to their clients; then reads that are safe. Snapshots stand in the same
+ *    order: one that comes from another member replaces the state before what is decided behind it is applied, and
+ *    nothing is applied until it is durable here; one that is taken is of the state behind the last command applied.
+ * 4. Execute ahead, where the machine allows it: what may be undone comes behind all that speaks of the state, and is
+ *    decided or undone before anything else happens to it.
  *
- * Synchronous, without clock, timer or randomness of its own: the same driver runs in a process and in a simulator, and knows
- * no protocol.
+ * Synchronous, without clock, timer or randomness of its own: the same driver runs in a process and in a simulator, and
+ * knows no protocol.
  */
 import { assert, ok, present, type Failure, type Result } from '../../core/base'
 import type {
-  Committed, Control, ControlOutcome, Demand, Effects, Frame, LogRecord, Persist, ProtocolMachine, RecordLocation, SnapshotHead,
+  Committed,
+  Control,
+  ControlOutcome,
+  Demand,
+  Effects,
+  Frame,
+  LogRecord,
+  Persist,
+  ProtocolMachine,
+  RecordLocation,
+  SnapshotHead,
 } from '../../core/machine'
 import type { GroupObservation } from '../../core/observation'
 import type { Room, StorageFailureCode } from '../ports'
@@ -32,7 +42,15 @@ import type { SnapshotStore } from './snapshot-store'
 import { Snapshots } from './snapshots'
 import { StoreRequests } from './store-requests'
 import { GroupTraffic } from './traffic'
-import type { DriverOptions, DriverStatistics, DriverStatus, OnTentative, ProposalOutcome, ReadOutcome, StateStep } from './types'
+import type {
+  DriverOptions,
+  DriverStatistics,
+  DriverStatus,
+  OnTentative,
+  ProposalOutcome,
+  ReadOutcome,
+  StateStep,
+} from './types'
 import { Writes } from './writes'
 
 /** What an entry weighs in the log beside its command, so that one that holds none counts too. */
@@ -55,7 +73,9 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly #writes = new Writes()
   readonly #ahead: Ahead
   readonly #snapshots: Snapshots
-  /** What is to be done to the state, in order: some waits for a snapshot that is being installed, or for the next turn. */
+  /**
+   * What is to be done to the state, in order: some waits for a snapshot that is being installed, or for the next turn.
+   */
   #steps: StateStep[] = []
   readonly #applyPace: Pace
   #isFlushRequested = false
@@ -67,11 +87,23 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   #isStopped = false
   #failure: Failure<StorageFailureCode> | null = null
 
-  /** Reads the recovered records and restores the state of the newest snapshot. Fails where they are not what a node of this version writes. */
+  /**
+   * Reads the recovered records and restores the state of the newest snapshot. Fails where they are not what a node of
+   * this version writes.
+   */
   static open<Machine extends ProtocolMachine>(options: DriverOptions<Machine>): Result<Driver<Machine>, 'corrupt'> {
     const limits = { ...DRIVER_LIMITS, ...options.limits }
     const recovered = recover(options, limits)
-    return recovered.ok ? ok(new Driver({ ...options, stateMachine: recovered.value.stateMachine }, limits, recovered.value.machine, recovered.value.store)) : recovered
+    return recovered.ok
+      ? ok(
+          new Driver(
+            { ...options, stateMachine: recovered.value.stateMachine },
+            limits,
+            recovered.value.machine,
+            recovered.value.store,
+          ),
+        )
+      : recovered
   }
 
   private constructor(options: DriverOptions<Machine>, limits: DriverLimits, machine: Machine, store: SnapshotStore) {
@@ -84,13 +116,27 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#ahead = new Ahead(stateMachine)
     this.machine = machine
     this.#appliedIndex = store.latest()?.index ?? 0
-    this.#levels = new Levels(options, machine, this.#reads, () => this.#appliedIndex, () => ++this.#token)
-    this.#requests = 'request' in machine ? new StoreRequests(machine, this.#proposals, this.#reads, this.#levels.lineage) : null
+    this.#levels = new Levels(
+      options,
+      machine,
+      this.#reads,
+      () => this.#appliedIndex,
+      () => ++this.#token,
+    )
+    this.#requests =
+      'request' in machine ? new StoreRequests(machine, this.#proposals, this.#reads, this.#levels.lineage) : null
     this.#snapshots = new Snapshots({
-      machine, stateMachine, store, limits,
+      machine,
+      stateMachine,
+      store,
+      limits,
       append: (records, durable) => this.#append(records, durable),
-      release: (location) => { storage.release(location) },
-      installed: (head) => { this.#installed(head) },
+      release: (location) => {
+        storage.release(location)
+      },
+      installed: (head) => {
+        this.#installed(head)
+      },
     })
     this.#traffic = new GroupTraffic(nodeId, members, machine)
     if (machine.hasEffects) this.#requestFlush()
@@ -111,17 +157,23 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     if (this.#isStopped) return
     const traffic = this.#traffic.with(from)
     if (traffic === null) this.#strangers++
-    // A stranger too: the members that this node knows of may be out of date, and the machine knows what it may take from whom.
+    // A stranger too: the members that this node knows of may be out of date, and the machine knows what it may take
+    // from whom.
     const kind = this.machine.receive(from, frame)
     traffic?.received(kind, frame.length)
     if (kind !== null) this.#requestFlush()
   }
 
   /**
-   * Replicates a command of the state machine. `done` is called exactly once, often at the end of the turn; a refusal may come before
-   * `propose` returns. The bytes are kept: the caller must not reuse their memory.
+   * Replicates a command of the state machine. `done` is called exactly once, often at the end of the turn; a refusal
+   * may come before `propose` returns. The bytes are kept: the caller must not reuse their memory.
    */
-  propose(command: Uint8Array, done: (outcome: ProposalOutcome) => void, onTentative?: OnTentative, demand?: Demand): void {
+  propose(
+    command: Uint8Array,
+    done: (outcome: ProposalOutcome) => void,
+    onTentative?: OnTentative,
+    demand?: Demand,
+  ): void {
     const { commandBytesMax, proposalsWaitingMax, turnBytesMax } = this.#limits
     const proposals = this.#proposals
     if (this.#isStopped) return proposals.refuseAtOnce(done, { kind: 'not-leader', leaderId: null })
@@ -132,13 +184,19 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       return proposals.refuseAtOnce(done, { kind: 'busy' })
     }
     if (this.#requests) this.#requests.ask(proposals.add(++this.#token, done), 'command', command, demand)
-    else proposals.collect(++this.#token, command, demand ? this.#levels.telling('strong', done) : done, this.#ahead.isPossible ? onTentative : undefined)
+    else
+      proposals.collect(
+        ++this.#token,
+        command,
+        demand ? this.#levels.telling('strong', done) : done,
+        this.#ahead.isPossible ? onTentative : undefined,
+      )
     this.#requestFlush()
   }
 
   /**
-   * A read of the state machine, linearizable unless `demand` asks for less. `done` is called exactly once; a refusal may come before `read`
-   * returns. It is not answered while `room` says that the client has none.
+   * A read of the state machine, linearizable unless `demand` asks for less. `done` is called exactly once; a refusal
+   * may come before `read` returns. It is not answered while `room` says that the client has none.
    */
   read(query: Uint8Array, done: (outcome: ReadOutcome) => void, room: () => Room = ALWAYS_FREE, demand?: Demand): void {
     const reads = this.#reads
@@ -172,7 +230,11 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   control(request: Control, done: (outcome: ControlOutcome) => void): void {
     if (this.#isStopped) return done({ kind: 'not-leader', leaderId: null })
     if (this.#controls.waiting >= this.#limits.controlsWaitingMax) {
-      return done({ kind: 'refused', code: 'not-ready', message: 'Too many changes of this group wait for their outcome.' })
+      return done({
+        kind: 'refused',
+        code: 'not-ready',
+        message: 'Too many changes of this group wait for their outcome.',
+      })
     }
     const token = ++this.#token
     this.#controls.add(token, done)
@@ -201,7 +263,11 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       this.machine.propose(commands, tokens)
     }
     const effects = this.machine.drain()
-    if (this.#options.onBusy && (this.#proposals.waiting + this.#reads.waiting + this.#controls.waiting > 0 || !isIdle(this.machine, effects))) this.#options.onBusy()
+    if (
+      this.#options.onBusy &&
+      (this.#proposals.waiting + this.#reads.waiting + this.#controls.waiting > 0 || !isIdle(this.machine, effects))
+    )
+      this.#options.onBusy()
     if (effects.persist) this.#persist(effects.persist)
     // Storage may fail at once.
     if (this.#hasStopped()) return
@@ -213,9 +279,11 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     if (this.#hasStopped()) return
     const hasMoreReads = this.#answer(effects)
     const hasMoreSteps = this.#steps.length > 0
-    if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#ahead.execute(effects.tentative, this.#proposals)
+    if (effects.tentative && !hasMoreSteps && !this.#hasStopped())
+      this.#ahead.execute(effects.tentative, this.#proposals)
     for (const event of effects.events) {
-      if (event.kind === 'misbehaviour' && event.refusal !== undefined) this.#traffic.with(event.nodeId)?.refused(event.refusal)
+      if (event.kind === 'misbehaviour' && event.refusal !== undefined)
+        this.#traffic.with(event.nodeId)?.refused(event.refusal)
       this.#options.onEvent?.(event)
     }
     // Entries to apply and replies come in chunks, so that messages are looked at in between.
@@ -232,7 +300,10 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
   status(): DriverStatus {
     const { machine } = this
     return {
-      ...machine.status(), snapshotIndex: this.#snapshots.newest?.index ?? 0, members: machine.members, stateHash: this.#options.stateMachine.hash(),
+      ...machine.status(),
+      snapshotIndex: this.#snapshots.newest?.index ?? 0,
+      members: machine.members,
+      stateHash: this.#options.stateMachine.hash(),
     }
   }
 
@@ -326,7 +397,8 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
       if (this.#hasStopped()) return
       if (left.length > 0) this.#steps.unshift({ ...step, install: null, apply: left })
       // Only once all that the machine has handed out is applied.
-      const mayBeDue = this.#options.protocol.takesCheckpoints !== true && !this.#ahead.stands && this.#steps.length === 0
+      const mayBeDue =
+        this.#options.protocol.takesCheckpoints !== true && !this.#ahead.stands && this.#steps.length === 0
       const isDue = mayBeDue && this.#snapshots.isDue(this.#appliedIndex)
       if ((step.checkpoint && left.length === 0) || isDue) this.#snapshots.take(this.#appliedIndex)
     }
@@ -342,7 +414,10 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     }
     this.machine.installRefused?.(received.head)
     if (step.apply.length === 0) return true
-    this.#fail({ code: 'corrupt', message: 'Commands follow a snapshot from another member that is not the state it says.' })
+    this.#fail({
+      code: 'corrupt',
+      message: 'Commands follow a snapshot from another member that is not the state it says.',
+    })
     return false
   }
 
@@ -354,7 +429,10 @@ export class Driver<Machine extends ProtocolMachine = ProtocolMachine> {
     this.#requestFlush()
   }
 
-  /** Gives those that are left for the next turn, since the replies are large. What shares an index is applied together: the state is always that of an index. */
+  /**
+   * Gives those that are left for the next turn, since the replies are large. What shares an index is applied together:
+   * the state is always that of an index.
+   */
   #apply(committed: readonly Committed[]): readonly Committed[] {
     if (committed.length === 0) return committed
     const { stateMachine, onApply } = this.#options

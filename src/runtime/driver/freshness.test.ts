@@ -3,8 +3,14 @@ import { Freshness } from './freshness'
 
 test('after a rest an answer waits for a new read, but for no more than a heartbeat', () => {
   let [nowMs, token] = [0, 0]
-  const freshness = new Freshness(() => nowMs, { tickMs: 15, electionTicks: 10, heartbeatTicks: 3 }, () => ++token)
-  const confirm = (): void => { freshness.endTurn({ safeReads: [{ index: 1, tokens: [token] }], droppedReads: [] }, 1) }
+  const freshness = new Freshness(
+    () => nowMs,
+    { tickMs: 15, electionTicks: 10, heartbeatTicks: 3 },
+    () => ++token,
+  )
+  const confirm = (): void => {
+    freshness.endTurn({ safeReads: [{ index: 1, tokens: [token] }], droppedReads: [] }, 1)
+  }
   const waitsAfter = (ms: number): boolean => {
     nowMs += ms
     freshness.renewIfOld()

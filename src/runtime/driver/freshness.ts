@@ -1,6 +1,7 @@
 /**
- * How old the state of this member may be. A word of the leader proves little: the word may be late, and the leader may be deposed. So the member
- * makes a linearizable read of its own now and then. Once it has applied the index of that read, it holds all that was acknowledged before the read began.
+ * How old the state of this member may be. A word of the leader proves little: the word may be late, and the leader may
+ * be deposed. So the member makes a linearizable read of its own now and then. Once it has applied the index of that
+ * read, it holds all that was acknowledged before the read began.
  */
 import type { Effects, Timing } from '../../core/machine'
 
@@ -45,7 +46,10 @@ export class Freshness {
     if (--this.#ticksLeft <= 0 && this.#read === null) this.#begin()
   }
 
-  /** In a rest the reads are seconds apart. So the first answer after it waits for a new read, for at most one heartbeat. */
+  /**
+   * In a rest the reads are seconds apart. So the first answer after it waits for a new read, for at most one
+   * heartbeat.
+   */
   renewIfOld(): void {
     const { tickMs, electionTicks, heartbeatTicks } = this.#timing
     if (this.#read !== null || (this.ageMs() ?? 0) <= (EVERY_TIMEOUTS + 1) * electionTicks * tickMs) return

@@ -1,6 +1,7 @@
 /**
- * Consistency levels over an ordered log. The state of every member is a prefix of the one committed order. So a member answers a read below `strong`
- * by itself, as soon as it has applied the position of the session. A write needs no wait: the log puts it after everything that anybody has seen.
+ * Consistency levels over an ordered log. The state of every member is a prefix of the one committed order. So a member
+ * answers a read below `strong` by itself, as soon as it has applied the position of the session. A write needs no
+ * wait: the log puts it after everything that anybody has seen.
  */
 import type { Demand, DemandRefusal, Effects, Level, ProtocolMachine, ReadAnswer, Standing } from '../../core/machine'
 import { Freshness } from './freshness'
@@ -24,16 +25,25 @@ export class Levels {
   #behind: Behind[] = []
   #ticks = 0
 
-  constructor({ groupId, levels, timing }: Pick<DriverOptions, 'groupId' | 'levels' | 'timing'>, machine: ProtocolMachine, reads: Reads, appliedIndex: () => number, newToken: () => number) {
+  constructor(
+    { groupId, levels, timing }: Pick<DriverOptions, 'groupId' | 'levels' | 'timing'>,
+    machine: ProtocolMachine,
+    reads: Reads,
+    appliedIndex: () => number,
+    newToken: () => number,
+  ) {
     this.#appliedIndex = appliedIndex
     this.lineage = levels?.lineage ?? (() => groupId)
     this.#machine = machine
     this.#reads = reads
     this.#waitTicks = timing.electionTicks
-    this.#freshness = levels === undefined ? null : new Freshness(levels.nowMs, timing, () => {
-      const token = newToken()
-      return machine.read(token, true).kind === 'waiting' ? token : null
-    })
+    this.#freshness =
+      levels === undefined
+        ? null
+        : new Freshness(levels.nowMs, timing, () => {
+            const token = newToken()
+            return machine.read(token, true).kind === 'waiting' ? token : null
+          })
   }
 
   /** Returns why this member can never meet the demand; null if it may. */
@@ -44,12 +54,20 @@ export class Levels {
   }
 
   /** Returns a callback that adds to an answer what the state is at that moment. */
-  telling<Outcome extends ProposalOutcome | ReadOutcome>(level: Level, done: (outcome: Outcome) => void): (outcome: Outcome) => void {
-    return (outcome) => { done('reply' in outcome ? { standing: this.#standing(level), ...outcome } : outcome) }
+  telling<Outcome extends ProposalOutcome | ReadOutcome>(
+    level: Level,
+    done: (outcome: Outcome) => void,
+  ): (outcome: Outcome) => void {
+    return (outcome) => {
+      done('reply' in outcome ? { standing: this.#standing(level), ...outcome } : outcome)
+    }
   }
 
   #standing(level: Level): Standing {
-    return { position: { lineage: this.lineage(), index: this.#appliedIndex() }, ageMs: level === 'strong' ? 0 : this.#freshness?.ageMs() ?? null }
+    return {
+      position: { lineage: this.lineage(), index: this.#appliedIndex() },
+      ageMs: level === 'strong' ? 0 : (this.#freshness?.ageMs() ?? null),
+    }
   }
 
   /** Begins a read. One below `strong` is held until the state has reached its position. */
@@ -59,7 +77,11 @@ export class Levels {
     if (why !== null) return { kind: 'unmet', why }
     if (level === 'strong') return this.#machine.read(token, true)
     this.#freshness?.renewIfOld()
-    this.#behind.push({ token, index: after !== null && 'index' in after ? after.index : 0, untilTick: this.#ticks + this.#waitTicks })
+    this.#behind.push({
+      token,
+      index: after !== null && 'index' in after ? after.index : 0,
+      untilTick: this.#ticks + this.#waitTicks,
+    })
     return { kind: 'waiting' }
   }
 

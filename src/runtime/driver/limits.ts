@@ -7,9 +7,14 @@ export interface DriverLimits extends MachineLimits {
   /** Bytes of commands collected in one turn. */
   readonly turnBytesMax: number
   readonly controlsWaitingMax: number
-  /** Bytes of replies made before messages are looked at again, for commands and for reads each. One reply always fits. */
+  /**
+   * Bytes of replies made before messages are looked at again, for commands and for reads each. One reply always fits.
+   */
   readonly replyBytesMax: number
-  /** The time that making them may take. It is short, since the groups of a process take their turns one after the other. */
+  /**
+   * The time that making them may take. It is short, since the groups of a process take their turns one after the
+   * other.
+   */
   readonly replyMsMax: number
   /** A command counts against that time if its reply is at least this large. */
   readonly timedReplyBytesMin: number
@@ -17,7 +22,10 @@ export interface DriverLimits extends MachineLimits {
   readonly snapshotAfterEntries: number
   /** or so many bytes of them, */
   readonly snapshotAfterBytes: number
-  /** but not before these bytes are so many times the state of the last one: else a large state is written over and over (thesis, section 5.1.3). */
+  /**
+   * but not before these bytes are so many times the state of the last one: else a large state is written over and over
+   * (thesis, section 5.1.3).
+   */
   readonly snapshotExpansion: number
   /** Chunks of one write: the log of the protocol waits behind no more than these. */
   readonly snapshotWriteBytesMax: number

@@ -29,7 +29,10 @@ export class Pace {
     this.#isLate = this.#nowMs() - this.#startMs >= this.#limits.replyMsMax
   }
 
-  /** Only a command that reads much is timed. Writes are not: the machine hands out more in each turn, and they would pile up. */
+  /**
+   * Only a command that reads much is timed. Writes are not: the machine hands out more in each turn, and they would
+   * pile up.
+   */
   applied(reply: Uint8Array): void {
     if (reply.length >= this.#limits.timedReplyBytesMin) this.answered(reply)
     else this.#bytes += reply.length

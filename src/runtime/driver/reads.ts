@@ -11,7 +11,10 @@ interface Read {
   readonly room: () => Room
 }
 
-/** A safe read waits at most so many election timeouts for its index: a member that was removed meanwhile never gets there. */
+/**
+ * A safe read waits at most so many election timeouts for its index: a member that was removed meanwhile never gets
+ * there.
+ */
 const APPLY_ELECTIONS_MAX = 30
 
 export class Reads {
@@ -55,7 +58,8 @@ export class Reads {
   }
 
   becameSafe(reads: readonly SafeReads[]): void {
-    for (const { index, tokens } of reads) this.#safe.push({ index, tokens, untilTick: this.#ticks + APPLY_ELECTIONS_MAX * this.#electionTicks })
+    for (const { index, tokens } of reads)
+      this.#safe.push({ index, tokens, untilTick: this.#ticks + APPLY_ELECTIONS_MAX * this.#electionTicks })
   }
 
   /** The read may be answered from the state as it is. */
@@ -82,7 +86,8 @@ export class Reads {
   /** Those whose client had no room are looked at again. */
   tick(): void {
     this.#ticks++
-    while ((this.#safe[0]?.untilTick ?? Infinity) < this.#ticks) this.drop(this.#safe.shift()?.tokens ?? [], 'leadership-lost')
+    while ((this.#safe[0]?.untilTick ?? Infinity) < this.#ticks)
+      this.drop(this.#safe.shift()?.tokens ?? [], 'leadership-lost')
     if (this.#held.length === 0) return
     this.#ready = [...this.#held, ...this.#ready]
     this.#held = []

@@ -15,11 +15,22 @@ export interface Recovered<Machine> {
 const HINT = 'Refill this member from the others.'
 
 export function recover<Machine extends ProtocolMachine>(
-  options: DriverOptions<Machine>, limits: DriverLimits,
+  options: DriverOptions<Machine>,
+  limits: DriverLimits,
 ): Result<Recovered<Machine>, 'corrupt'> {
   const { groupId, nodeId, members, timing, random, storage, wallMs } = options
   const store = new SnapshotStore(storage)
-  const recovery = options.protocol.recover({ groupId, nodeId, members, timing, random, storage, limits, wallMs, snapshots: store })
+  const recovery = options.protocol.recover({
+    groupId,
+    nodeId,
+    members,
+    timing,
+    random,
+    storage,
+    limits,
+    wallMs,
+    snapshots: store,
+  })
   const stateMachine = recovery.state ? stateMachineOf(recovery.state) : options.stateMachine
   for (const record of options.recovered) {
     if (record.type <= MACHINE_RECORD_TYPE_MAX) {
@@ -41,17 +52,26 @@ export function recover<Machine extends ProtocolMachine>(
 }
 
 const stateMachineOf = (state: StoreState): StateMachine => ({
-  query: (query) => state.query(query), snapshot: () => state.snapshot(), restore: (snapshot) => state.restore(snapshot), hash: () => state.hash(),
-  apply: () => { throw new AssertionError('a store hands out no commands') },
+  query: (query) => state.query(query),
+  snapshot: () => state.snapshot(),
+  restore: (snapshot) => state.restore(snapshot),
+  hash: () => state.hash(),
+  apply: () => {
+    throw new AssertionError('a store hands out no commands')
+  },
 })
 
-function restoreNewest({ stateMachine, onRestored }: DriverOptions, store: SnapshotStore): Result<undefined, 'corrupt'> {
+function restoreNewest(
+  { stateMachine, onRestored }: DriverOptions,
+  store: SnapshotStore,
+): Result<undefined, 'corrupt'> {
   const head = store.latest()
   if (head === null) return ok()
   if (head.chunks > 0) {
     const state = store.state()
     const isRestored = state !== null && stateMachine.restore(state).ok
-    if (!isRestored || stateMachine.hash() !== head.stateHash) return fail('corrupt', `The snapshot of index ${head.index} is not the state that was written.`, HINT)
+    if (!isRestored || stateMachine.hash() !== head.stateHash)
+      return fail('corrupt', `The snapshot of index ${head.index} is not the state that was written.`, HINT)
   }
   onRestored?.(head.index)
   return ok()

@@ -1,6 +1,7 @@
 /**
- * Lets the members of an idle cluster slow their ticks down together (ADR 27). The protocols know nothing of it: their heartbeats and timeouts
- * stretch alike. Members tell each other their stage with every pulse, and at once when it changes. Pure, so the simulator runs it too.
+ * Lets the members of an idle cluster slow their ticks down together (ADR 27). The protocols know nothing of it: their
+ * heartbeats and timeouts stretch alike. Members tell each other their stage with every pulse, and at once when it
+ * changes. Pure, so the simulator runs it too.
  */
 import type { Effects, ProtocolMachine, Timing } from '../../core/machine'
 
@@ -11,7 +12,10 @@ export const REST_LIMITS = {
   pulseMs: 240,
 } as const
 
-/** `ready`: this member is idle, and hears from all others that they are. So nobody rests while one member is deaf to another. */
+/**
+ * `ready`: this member is idle, and hears from all others that they are. So nobody rests while one member is deaf to
+ * another.
+ */
 const STAGE = { busy: 0, idle: 1, ready: 2 } as const
 
 export interface RestOptions {
@@ -63,7 +67,10 @@ export class Rest {
 
   /** Called before the groups tick. */
   tick(): void {
-    const { timing: { tickMs, heartbeatTicks, electionTicks }, onGone } = this.#options
+    const {
+      timing: { tickMs, heartbeatTicks, electionTicks },
+      onGone,
+    } = this.#options
     const nowMs = this.#advance()
     for (const [id, { stage, atMs }] of this.#peers) {
       if (nowMs - atMs <= REST_LIMITS.pulseMs + 2 * electionTicks * tickMs) continue
@@ -71,7 +78,8 @@ export class Rest {
       if (stage === STAGE.ready) onGone(id)
     }
     // The others may rest already, and this member's timeouts still run fast.
-    if (this.#stage === STAGE.ready && !this.#isResting && nowMs - this.#stageAtMs > heartbeatTicks * tickMs) this.wake()
+    if (this.#stage === STAGE.ready && !this.#isResting && nowMs - this.#stageAtMs > heartbeatTicks * tickMs)
+      this.wake()
     this.#settle()
     const mayAnyRest = [...this.#peers.values()].some(({ stage }) => stage === STAGE.ready)
     if (mayAnyRest || nowMs - this.#toldAtMs >= REST_LIMITS.pulseMs) this.#tell()
@@ -112,14 +120,16 @@ export class Rest {
 
   #settle(): void {
     const isIdle = this.#ranMs - this.#busyAtMs >= REST_LIMITS.idleAfterMs
-    const lowest = isIdle ? Math.min(...this.#options.peerIds().map((id) => this.#peers.get(id)?.stage ?? STAGE.busy)) : STAGE.busy
+    const lowest = isIdle
+      ? Math.min(...this.#options.peerIds().map((id) => this.#peers.get(id)?.stage ?? STAGE.busy))
+      : STAGE.busy
     const stage = isIdle ? Math.min(lowest + 1, STAGE.ready) : STAGE.busy
     if (stage !== this.#stage) {
       this.#stage = stage
       this.#stageAtMs = this.#ranMs
       this.#tell()
     }
-    if (this.#isResting === (lowest >= STAGE.ready)) return
+    if (this.#isResting === lowest >= STAGE.ready) return
     this.#advance()
     this.#isResting = !this.#isResting
     this.#options.onChange()

@@ -1,6 +1,7 @@
 /**
- * Binary form of snapshots in storage: chunks of the state, then one end record that makes them a snapshot. Both carry the number of
- * the snapshot within this log, so that they may lie between other records and what was never finished is told apart.
+ * Binary form of snapshots in storage: chunks of the state, then one end record that makes them a snapshot. Both carry
+ * the number of the snapshot within this log, so that they may lie between other records and what was never finished is
+ * told apart.
  */
 import { ByteWriter, readWhole } from '../../core/base'
 import { MACHINE_RECORD_TYPE_MAX, type LogRecord, type SnapshotHead } from '../../core/machine'
@@ -20,14 +21,17 @@ export interface EndRecord {
   readonly head: SnapshotHead
 }
 
-export const encodeChunk = ({ id, chunk, bytes }: ChunkRecord): LogRecord =>
-  ({ type: SNAPSHOT_RECORD_TYPES.chunk, payload: new ByteWriter().varint(id).varint(chunk).raw(bytes).bytes })
+export const encodeChunk = ({ id, chunk, bytes }: ChunkRecord): LogRecord => ({
+  type: SNAPSHOT_RECORD_TYPES.chunk,
+  payload: new ByteWriter().varint(id).varint(chunk).raw(bytes).bytes,
+})
 
 /** Null where the payload is none. The bytes are a view of it. */
-export const decodeChunk = (payload: Uint8Array): ChunkRecord | null => readWhole(payload, (reader) => {
-  const record = { id: reader.varint(), chunk: reader.varint(), bytes: reader.raw(reader.left) }
-  return record.id > 0 ? record : null
-})
+export const decodeChunk = (payload: Uint8Array): ChunkRecord | null =>
+  readWhole(payload, (reader) => {
+    const record = { id: reader.varint(), chunk: reader.varint(), bytes: reader.raw(reader.left) }
+    return record.id > 0 ? record : null
+  })
 
 export function encodeEnd({ id, head }: EndRecord): LogRecord {
   const { index, meta, stateBytes, stateHash, chunks } = head
@@ -36,8 +40,15 @@ export function encodeEnd({ id, head }: EndRecord): LogRecord {
 }
 
 /** Null where the payload is none. The meta are a view of it. */
-export const decodeEnd = (payload: Uint8Array): EndRecord | null => readWhole(payload, (reader) => {
-  const id = reader.varint()
-  const head = { index: reader.varint(), stateBytes: reader.varint(), chunks: reader.varint(), stateHash: reader.text(), meta: reader.sized() }
-  return id > 0 ? { id, head } : null
-})
+export const decodeEnd = (payload: Uint8Array): EndRecord | null =>
+  readWhole(payload, (reader) => {
+    const id = reader.varint()
+    const head = {
+      index: reader.varint(),
+      stateBytes: reader.varint(),
+      chunks: reader.varint(),
+      stateHash: reader.text(),
+      meta: reader.sized(),
+    }
+    return id > 0 ? { id, head } : null
+  })

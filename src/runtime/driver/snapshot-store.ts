@@ -1,9 +1,16 @@
 /**
- * The newest durable snapshot of this node, read back chunk by chunk from where it lies in storage. What was begun and never finished
- * is ignored at the next start and goes with the records around it.
+ * The newest durable snapshot of this node, read back chunk by chunk from where it lies in storage. What was begun and
+ * never finished is ignored at the next start and goes with the records around it.
  */
 import { assert, fail, ok, present, type Result } from '../../core/base'
-import type { LogRecord, RecordLocation, RecordReader, RecoveredRecord, SnapshotHead, SnapshotSource } from '../../core/machine'
+import type {
+  LogRecord,
+  RecordLocation,
+  RecordReader,
+  RecoveredRecord,
+  SnapshotHead,
+  SnapshotSource,
+} from '../../core/machine'
 import { decodeChunk, decodeEnd, SNAPSHOT_RECORD_TYPES } from './snapshot-records'
 
 /** A whole snapshot in storage. */
@@ -64,7 +71,10 @@ export class SnapshotStore implements SnapshotSource {
   /** The whole state of the newest snapshot; null where its parts are not what its end says. */
   state(): Uint8Array | null {
     const newest = present(this.#newest, 'there is a snapshot')
-    return joined(Array.from({ length: newest.head.chunks }, (_, chunk) => this.#chunk(newest, chunk)), newest.head.stateBytes)
+    return joined(
+      Array.from({ length: newest.head.chunks }, (_, chunk) => this.#chunk(newest, chunk)),
+      newest.head.stateBytes,
+    )
   }
 
   /** The oldest record of the newest snapshot; null where there is none. */
@@ -77,7 +87,9 @@ export class SnapshotStore implements SnapshotSource {
     this.#newest = snapshot
   }
 
-  /** At start, in the order written: the head of the snapshot that this record completes, null where it completes none. */
+  /**
+   * At start, in the order written: the head of the snapshot that this record completes, null where it completes none.
+   */
   found(record: RecoveredRecord): Result<SnapshotHead | null, 'corrupt'> {
     if (record.type === SNAPSHOT_RECORD_TYPES.chunk) return this.#foundChunk(record, record.location)
     if (record.type === SNAPSHOT_RECORD_TYPES.end) return this.#foundEnd(record, record.location)

@@ -1,7 +1,8 @@
 /**
- * Takes snapshots of the state and installs those that come from other members. Either way the chunks go into storage piece by piece,
- * between the records of the protocol; the end record, with the protocol's hard records in the same write, makes them a snapshot.
- * Once that is durable the protocol is told, and what lies before is given back. One snapshot is written at a time.
+ * Takes snapshots of the state and installs those that come from other members. Either way the chunks go into storage
+ * piece by piece, between the records of the protocol; the end record, with the protocol's hard records in the same
+ * write, makes them a snapshot. Once that is durable the protocol is told, and what lies before is given back. One
+ * snapshot is written at a time.
  */
 import { assert, present } from '../../core/base'
 import type { LogRecord, ProtocolMachine, ReceivedSnapshot, RecordLocation, SnapshotHead } from '../../core/machine'
@@ -69,8 +70,14 @@ export class Snapshots {
   statistics(): SnapshotStatistics {
     const { sent, bytesSent } = this.#host.store.reads
     return {
-      taken: this.#taken, sent, installed: this.#installed, refused: this.#refused, underWay: this.#queue.length,
-      bytesWritten: this.#bytesWritten, bytesSent, newest: this.#host.store.latest(),
+      taken: this.#taken,
+      sent,
+      installed: this.#installed,
+      refused: this.#refused,
+      underWay: this.#queue.length,
+      bytesWritten: this.#bytesWritten,
+      bytesSent,
+      newest: this.#host.store.latest(),
     }
   }
 
@@ -95,13 +102,23 @@ export class Snapshots {
     const state = isStateless ? NO_STATE : stateMachine.snapshot()
     const chunks: Uint8Array[] = []
     // At least one, so that an empty state is told from a snapshot that comes without its state.
-    for (let at = 0; !isStateless && (at === 0 || at < state.length); at += limits.snapshotChunkBytes) chunks.push(state.subarray(at, at + limits.snapshotChunkBytes))
+    for (let at = 0; !isStateless && (at === 0 || at < state.length); at += limits.snapshotChunkBytes)
+      chunks.push(state.subarray(at, at + limits.snapshotChunkBytes))
     const meta = machine.snapshotMeta(index, state)
-    const head: SnapshotHead = { index, meta, stateBytes: state.length, stateHash: isStateless ? '' : stateMachine.hash(), chunks: chunks.length }
+    const head: SnapshotHead = {
+      index,
+      meta,
+      stateBytes: state.length,
+      stateHash: isStateless ? '' : stateMachine.hash(),
+      chunks: chunks.length,
+    }
     this.#begin({ id: store.nextId(), head, chunks, isReceived: false, locations: [], isEnded: false })
   }
 
-  /** Starts to install one that came from another member. False where its bytes are not the state that its head says: nothing has changed. */
+  /**
+   * Starts to install one that came from another member. False where its bytes are not the state that its head says:
+   * nothing has changed.
+   */
   install({ head, chunks }: ReceivedSnapshot): boolean {
     if (!this.#isWhole(head, chunks)) {
       this.#refused++
@@ -119,8 +136,8 @@ export class Snapshots {
   }
 
   /**
-   * Tried out before anything is written, since what is in storage with its end is what the next start will build on. The state goes
-   * back to what it was: it must not run ahead of the index that this node says it has applied.
+   * Tried out before anything is written, since what is in storage with its end is what the next start will build on.
+   * The state goes back to what it was: it must not run ahead of the index that this node says it has applied.
    */
   #isWhole(head: SnapshotHead, chunks: readonly Uint8Array[]): boolean {
     if (chunks.length !== head.chunks) return false
@@ -148,7 +165,7 @@ export class Snapshots {
     const { limits, machine, append } = this.#host
     const { id, head, chunks, locations } = writing
     const records: LogRecord[] = []
-    for (let bytes = 0; locations.length + records.length < chunks.length; ) {
+    for (let bytes = 0; locations.length + records.length < chunks.length;) {
       const chunk = locations.length + records.length
       const data = chunks[chunk] as Uint8Array
       bytes += data.length
@@ -177,7 +194,10 @@ export class Snapshots {
       this.#installed++
       if (head.chunks > 0) {
         const state = present(joined(writing.chunks, head.stateBytes), 'a snapshot that was tried out is whole')
-        assert(stateMachine.restore(state).ok && stateMachine.hash() === head.stateHash, 'a snapshot that was tried out restores')
+        assert(
+          stateMachine.restore(state).ok && stateMachine.hash() === head.stateHash,
+          'a snapshot that was tried out restores',
+        )
       }
       installed(head)
     } else {

@@ -1,4 +1,7 @@
-/** Commands and queries to a store, which gives the levels and makes the replies itself. They are limited and counted as proposals and reads. */
+/**
+ * Commands and queries to a store, which gives the levels and makes the replies itself. They are limited and counted as
+ * proposals and reads.
+ */
 import type { Demand, ProtocolMachine, StoreAnswer, StoreOutcome, StoreRequest } from '../../core/machine'
 import type { Proposals } from './proposals'
 import type { Reads } from './reads'
@@ -23,8 +26,10 @@ export class StoreRequests {
   ask(token: number, kind: StoreRequest['kind'], bytes: Uint8Array, demand: Demand | undefined): void {
     const { level, after } = demand ?? STRONG
     this.#waiting.set(token, { kind, hasDemand: demand !== undefined })
-    if (after !== null && (after.lineage !== this.#lineage() || 'index' in after)) this.#settle(token, { kind: 'other-lineage' })
-    else if (this.#machine.request?.({ token, kind, bytes, level, after: after?.vector ?? new Map() }) !== true) this.#settle(token, { kind: 'busy' })
+    if (after !== null && (after.lineage !== this.#lineage() || 'index' in after))
+      this.#settle(token, { kind: 'other-lineage' })
+    else if (this.#machine.request?.({ token, kind, bytes, level, after: after?.vector ?? new Map() }) !== true)
+      this.#settle(token, { kind: 'busy' })
   }
 
   answer(answers: readonly StoreAnswer[] = []): void {
@@ -39,10 +44,13 @@ export class StoreRequests {
     if (outcome.kind === 'answered') {
       const { reply, vector, ageMs } = outcome
       const standing = request.hasDemand ? { position: { lineage: this.#lineage(), vector }, ageMs } : undefined
-      return isQuery ? this.#reads.answerWith(token, reply, standing) : this.#proposals.applyDone(token, reply, standing)
+      return isQuery
+        ? this.#reads.answerWith(token, reply, standing)
+        : this.#proposals.applyDone(token, reply, standing)
     }
     const { kind } = outcome
-    const refusal = kind === 'busy' ? { kind } : { kind: 'unmet', why: kind === 'unknown' ? 'not-yet' : kind } as const
+    const refusal =
+      kind === 'busy' ? { kind } : ({ kind: 'unmet', why: kind === 'unknown' ? 'not-yet' : kind } as const)
     if (isQuery) this.#reads.end(token, refusal)
     else this.#proposals.refuse(token, kind === 'unknown' ? { kind, why: 'timed-out' } : refusal)
   }

@@ -54,8 +54,12 @@ class Traffic {
 
   snapshot(): PeerTraffic {
     return {
-      sent: Object.fromEntries(this.#sent), received: Object.fromEntries(this.#received),
-      bytesSent: this.#bytesSent, bytesReceived: this.#bytesReceived, malformed: this.#malformed, refused: Object.fromEntries(this.#refused),
+      sent: Object.fromEntries(this.#sent),
+      received: Object.fromEntries(this.#received),
+      bytesSent: this.#bytesSent,
+      bytesReceived: this.#bytesReceived,
+      malformed: this.#malformed,
+      refused: Object.fromEntries(this.#refused),
     }
   }
 }

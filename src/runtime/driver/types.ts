@@ -1,7 +1,19 @@
 /** What a node process gives its driver, and what it gets back. */
 import type { Failure, Random } from '../../core/base'
 import type {
-  DemandRefusal, Effects, FrameRefusal, LeadershipTerm, MachineEvent, MachineStatus, ProposalRefusal, Protocol, ProtocolMachine, Reconfiguration, SnapshotHead, Standing, Timing,
+  DemandRefusal,
+  Effects,
+  FrameRefusal,
+  LeadershipTerm,
+  MachineEvent,
+  MachineStatus,
+  ProposalRefusal,
+  Protocol,
+  ProtocolMachine,
+  Reconfiguration,
+  SnapshotHead,
+  Standing,
+  Timing,
 } from '../../core/machine'
 import type { MemberClaim } from '../../core/observation'
 import type { StateMachine } from '../../core/statemachine'
@@ -27,8 +39,8 @@ export interface DriverOptions<Machine extends ProtocolMachine = ProtocolMachine
   /** All that the storage found at start, in the order written. Read once, during construction. */
   readonly recovered: Iterable<RecoveredRecord>
   /**
-   * Asks the owner to call `flush()` at the end of the current turn of the event loop (setImmediate in a process, an event
-   * in a simulator). Called at most once between two flushes, from within any input or storage completion.
+   * Asks the owner to call `flush()` at the end of the current turn of the event loop (setImmediate in a process, an
+   * event in a simulator). Called at most once between two flushes, from within any input or storage completion.
    */
   readonly requestFlush: () => void
   /** Role, term, leader or members changed, or another member broke the protocol. */
@@ -37,13 +49,22 @@ export interface DriverOptions<Machine extends ProtocolMachine = ProtocolMachine
   readonly onBusy?: (() => void) | undefined
   /** Takes the machine's requests to the configuration group. `Driver.told` brings the answers. */
   readonly onReconfigure?: (request: Reconfiguration) => void
-  /** A command was applied and gave this reply; for observers. Called in the order of the log, before the proposer hears of it. */
+  /**
+   * A command was applied and gave this reply; for observers. Called in the order of the log, before the proposer hears
+   * of it.
+   */
   readonly onApply?: (index: number, command: Uint8Array, reply: Uint8Array) => void
   /** The storage failed: the driver has stopped for good, has answered everything it held, and must be thrown away. */
   readonly onStopped?: (failure: Failure<StorageFailureCode>) => void
-  /** The state was replaced by that of a snapshot as of `index`: one from another member, or at start before anything is applied. */
+  /**
+   * The state was replaced by that of a snapshot as of `index`: one from another member, or at start before anything is
+   * applied.
+   */
   readonly onRestored?: (index: number) => void
-  /** The lineage of positions, and a clock that never goes back. Left out: the lineage is `groupId`, and the age of the state is unknown. */
+  /**
+   * The lineage of positions, and a clock that never goes back. Left out: the lineage is `groupId`, and the age of the
+   * state is unknown.
+   */
   readonly levels?: { readonly lineage: () => string; readonly nowMs: () => number }
   readonly limits?: Partial<DriverLimits>
 }
@@ -62,7 +83,10 @@ export type ProposalOutcome =
   | { readonly kind: 'too-large' }
   | ProposalRefusal
 
-/** Told before the outcome, perhaps more than once: the reply, if what was executed so far is decided as it was in `term`. */
+/**
+ * Told before the outcome, perhaps more than once: the reply, if what was executed so far is decided as it was in
+ * `term`.
+ */
 export type OnTentative = (reply: Uint8Array, term: LeadershipTerm) => void
 
 export type ReadOutcome =
@@ -70,7 +94,10 @@ export type ReadOutcome =
   | Unmet
   | { readonly kind: 'not-leader'; readonly leaderId: string | null }
   | { readonly kind: 'busy' }
-  /** Leadership was lost or the node stopped before the read was safe, or nobody waits for its answer. Reads change nothing: ask again elsewhere. */
+  /**
+   * Leadership was lost or the node stopped before the read was safe, or nobody waits for its answer. Reads change
+   * nothing: ask again elsewhere.
+   */
   | { readonly kind: 'dropped'; readonly why: 'leadership-lost' | 'stopped' | 'client-gone' }
 
 export interface PeerTraffic {
@@ -103,7 +130,12 @@ export interface SnapshotStatistics {
 }
 
 export interface DriverStatistics {
-  readonly proposals: { readonly applied: number; readonly refused: number; readonly unknown: number; readonly waiting: number }
+  readonly proposals: {
+    readonly applied: number
+    readonly refused: number
+    readonly unknown: number
+    readonly waiting: number
+  }
   readonly reads: { readonly answered: number; readonly refused: number; readonly waiting: number }
   readonly entriesApplied: number
   /** Executions before a decision that were decided so, and that were taken back. */

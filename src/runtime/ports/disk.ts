@@ -1,6 +1,6 @@
 /**
- * The files of one log, and what the log needs of the machine around them. What the system refuses is thrown or given to the callback.
- * No callback runs before its call has returned.
+ * The files of one log, and what the log needs of the machine around them. What the system refuses is thrown or given
+ * to the callback. No callback runs before its call has returned.
  */
 export interface Disk {
   /** Where the files are, for a person. */

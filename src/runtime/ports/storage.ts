@@ -15,10 +15,13 @@ export interface Storage extends RecordReader {
    * nothing more is accepted: what the disk holds is no longer known, so the node must stop (fsync is never retried).
    * Returns the location of each record at once, though it may be read back only once durable or still buffered.
    */
-  append(records: readonly LogRecord[], done: (result: Result<undefined, StorageFailureCode>) => void): readonly RecordLocation[]
+  append(
+    records: readonly LogRecord[],
+    done: (result: Result<undefined, StorageFailureCode>) => void,
+  ): readonly RecordLocation[]
   /**
-   * Records before `location` are no longer needed: their space may be given back, now or later, in whole or not at all. What is
-   * given back is not found at the next start. Never throws; a failure to remove costs space only.
+   * Records before `location` are no longer needed: their space may be given back, now or later, in whole or not at
+   * all. What is given back is not found at the next start. Never throws; a failure to remove costs space only.
    */
   release(location: RecordLocation): void
   /** Bytes on disk. */

@@ -23,7 +23,10 @@ export interface LinkStatistics {
 export type Room = 'free' | 'full' | 'gone'
 
 export interface Transport {
-  /** Queues a frame; drops it when the peer's queue is full or the link is down. Never blocks, never throws. `kind` is for whoever watches. */
+  /**
+   * Queues a frame; drops it when the peer's queue is full or the link is down. Never blocks, never throws. `kind` is
+   * for whoever watches.
+   */
   send(to: string, frame: Uint8Array, kind?: string): void
   statistics(): readonly LinkStatistics[]
 }

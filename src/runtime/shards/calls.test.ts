@@ -16,12 +16,21 @@ function proposal() {
   const sent: { readonly to: string; readonly id: number }[] = []
   const answers: Answer[] = []
   const calls = new Calls({
-    nodeId: 'n1', random: seededRandom(1), limits: MEMBER_LIMITS, nowMs: () => nowMs, after: (ms, run) => timers.push({ atMs: nowMs + ms, run }),
-    send: (to, _group, frame) => sent.push({ to, id: decodeRequest(frame.subarray(1))?.id ?? 0 }), serve: () => undefined, leaderOf: () => null, candidatesOf: () => ['n2', 'n3', 'n4'],
+    nodeId: 'n1',
+    random: seededRandom(1),
+    limits: MEMBER_LIMITS,
+    nowMs: () => nowMs,
+    after: (ms, run) => timers.push({ atMs: nowMs + ms, run }),
+    send: (to, _group, frame) => sent.push({ to, id: decodeRequest(frame.subarray(1))?.id ?? 0 }),
+    serve: () => undefined,
+    leaderOf: () => null,
+    candidatesOf: () => ['n2', 'n3', 'n4'],
   })
   calls.ask({ group: 1, kind: 'propose', payload: Uint8Array.of(9) }, WITHIN_MS, (answer) => answers.push(answer))
   return {
-    calls, sent, answers,
+    calls,
+    sent,
+    answers,
     pass: (ms: number) => {
       nowMs += ms
       const due = timers.filter(({ atMs }) => atMs <= nowMs)

@@ -1,5 +1,6 @@
 /**
- * How a procedure of this member asks any group. A call is a client's request, sent over the connections between members:
+ * How a procedure of this member asks any group. A call is a client's request, sent over the connections between
+ * members:
  *
  *     frame: kind u8 | request or reply of core/wire
  */
@@ -48,7 +49,7 @@ interface Call {
 
 const FINAL: Readonly<Partial<Record<ClientReply['code'], string>>> = {
   'too-large': 'The request is too large for one entry of the log.',
-  'malformed': 'The member cannot read the request.',
+  malformed: 'The member cannot read the request.',
   'other-lineage': 'The group was recovered by force after this position.',
   'level-refused': 'The group does not offer this consistency level.',
 }
@@ -79,7 +80,18 @@ export class Calls implements Reach {
 
   ask(ask: Ask, withinMs: number, done: (answer: Answer) => void): void {
     const untilMs = this.nowMs() + withinMs
-    this.#sendCopy({ ask, untilMs, done, copies: new Set(), doubts: 0, awaited: null, repeatMs: this.#host.limits.callRepeatMs, turn: 0, wasRedirected: false, isOver: false })
+    this.#sendCopy({
+      ask,
+      untilMs,
+      done,
+      copies: new Set(),
+      doubts: 0,
+      awaited: null,
+      repeatMs: this.#host.limits.callRepeatMs,
+      turn: 0,
+      wasRedirected: false,
+      isOver: false,
+    })
   }
 
   /** Drops a frame that cannot be read. */
@@ -138,7 +150,12 @@ export class Calls implements Reach {
       this.#repeat(call)
     })
     // The procedure goes on in a turn of its own, not in the middle of the driver's.
-    if (to === this.#host.nodeId) return this.#host.serve(ask, (outcome) => { this.after(0, () => { this.#replied(to, replyOf(id, outcome)) }) })
+    if (to === this.#host.nodeId)
+      return this.#host.serve(ask, (outcome) => {
+        this.after(0, () => {
+          this.#replied(to, replyOf(id, outcome))
+        })
+      })
     const request = demand && kind !== 'look' ? { kind: `${kind}-at` as const, demand } : { kind }
     this.#send(to, CALL_KINDS.request, encodeRequest({ ...request, id, group, payload }), 'call')
   }
@@ -153,13 +170,20 @@ export class Calls implements Reach {
     this.#goneAtMs.delete(from)
     if (reply.code === 'ok' || reply.code === 'ok-at') {
       if (kind !== 'look' && member === undefined) this.#leaders.set(group, from)
-      return this.#end(call, { kind: 'answered', reply: reply.payload, repeated: call.doubts > 1, by: from, ...(reply.code === 'ok-at' && { standing: reply.standing }) })
+      return this.#end(call, {
+        kind: 'answered',
+        reply: reply.payload,
+        repeated: call.doubts > 1,
+        by: from,
+        ...(reply.code === 'ok-at' && { standing: reply.standing }),
+      })
     }
     if (reply.code !== 'unknown') call.doubts--
     const message = FINAL[reply.code]
     if (message !== undefined) return this.#giveUp(call, reply.code, message)
     if (call.awaited !== reply.id) return
-    const named = reply.code === 'not-leader' && reply.leaderId !== '' && !this.#isGone(reply.leaderId) ? reply.leaderId : null
+    const named =
+      reply.code === 'not-leader' && reply.leaderId !== '' && !this.#isGone(reply.leaderId) ? reply.leaderId : null
     if (named === null) this.#leaders.delete(group)
     else this.#leaders.set(group, named)
     // Two members that name each other are not asked in a tight loop.
@@ -170,7 +194,9 @@ export class Calls implements Reach {
 
   #pause(call: Call): void {
     call.awaited = null
-    this.after(this.#host.limits.callPauseMs, () => { this.#repeat(call) })
+    this.after(this.#host.limits.callPauseMs, () => {
+      this.#repeat(call)
+    })
   }
 
   #repeat(call: Call): void {
@@ -180,7 +206,10 @@ export class Calls implements Reach {
   }
 
   #giveUp(call: Call, code: string, message: string): void {
-    this.#end(call, call.ask.kind === 'propose' && call.doubts > 0 ? { kind: 'unknown', message } : { kind: 'failed', code, message })
+    this.#end(
+      call,
+      call.ask.kind === 'propose' && call.doubts > 0 ? { kind: 'unknown', message } : { kind: 'failed', code, message },
+    )
   }
 
   #end(call: Call, answer: Answer): void {
@@ -194,10 +223,17 @@ export class Calls implements Reach {
 function replyOf(id: number, outcome: Outcome): ClientReply {
   switch (outcome.kind) {
     case 'applied':
-    case 'answered': return outcome.standing ? { code: 'ok-at', id, standing: outcome.standing, payload: outcome.reply } : { code: 'ok', id, payload: outcome.reply }
-    case 'not-leader': return { code: 'not-leader', id, leaderId: outcome.leaderId ?? '', host: '', port: 0 }
-    case 'unmet': return { code: outcome.why, id }
-    case 'dropped': return { code: 'unknown', id }
-    default: return { code: outcome.kind, id }
+    case 'answered':
+      return outcome.standing
+        ? { code: 'ok-at', id, standing: outcome.standing, payload: outcome.reply }
+        : { code: 'ok', id, payload: outcome.reply }
+    case 'not-leader':
+      return { code: 'not-leader', id, leaderId: outcome.leaderId ?? '', host: '', port: 0 }
+    case 'unmet':
+      return { code: outcome.why, id }
+    case 'dropped':
+      return { code: 'unknown', id }
+    default:
+      return { code: outcome.kind, id }
   }
 }

@@ -2,8 +2,23 @@
 import type { Control, MachineEvent } from '../../core/machine'
 import type { GroupObservation, ShardEntry, ShardTable } from '../../core/observation'
 import {
-  ask, CONFIGURATION_GROUP, decodeTable, encodeTableChange, finishWork, groupOf, isForMembersOnly, needsTending, ownerOf, pause, TABLE_QUERY, tendShard, TransactionWatch, waitFor,
-  type Procedure, type Reach, type ShardMachine,
+  ask,
+  CONFIGURATION_GROUP,
+  decodeTable,
+  encodeTableChange,
+  finishWork,
+  groupOf,
+  isForMembersOnly,
+  needsTending,
+  ownerOf,
+  pause,
+  TABLE_QUERY,
+  tendShard,
+  TransactionWatch,
+  waitFor,
+  type Procedure,
+  type Reach,
+  type ShardMachine,
 } from '../../core/shards'
 import type { Driver } from '../driver'
 import { Leadership } from './leadership'
@@ -65,7 +80,9 @@ export class DataGroup {
   /** Called after each turn: a saga goes on without delay. */
   flushed(): void {
     if (!this.#machine.ledger.hasWork) return
-    this.#lead()?.carryOut('transactions', () => finishWork({ ledger: () => this.#machine.ledger, watch: this.#watch, table: this.#host.table }))
+    this.#lead()?.carryOut('transactions', () =>
+      finishWork({ ledger: () => this.#machine.ledger, watch: this.#watch, table: this.#host.table }),
+    )
   }
 
   /** Begins the work that is due. */
@@ -73,7 +90,8 @@ export class DataGroup {
     const { table, reach, limits } = this.#host
     const nowMs = reach.nowMs()
     const { count, sinceMs } = this.#writes
-    if (nowMs - sinceMs >= limits.rateWindowMs) this.#writes = { count: 0, sinceMs: nowMs, perSecond: Math.round((count * 1000) / (nowMs - sinceMs)) }
+    if (nowMs - sinceMs >= limits.rateWindowMs)
+      this.#writes = { count: 0, sinceMs: nowMs, perSecond: Math.round((count * 1000) / (nowMs - sinceMs)) }
     const leadership = this.#lead()
     const entry = this.#entry()
     if (leadership === null) return
@@ -91,7 +109,15 @@ export class DataGroup {
     const { table, reach } = this.#host
     const { perSecond } = this.#writes
     const transactions = this.#watch.observe(this.#machine.ledger, reach.nowMs(), (slot) => ownerOf(table(), slot))
-    return { ...this.driver.describe(), kind: 'shard', shard: { ...this.#machine.describe(), ...transactions, ...(perSecond !== undefined && { writesPerSecond: perSecond }) } }
+    return {
+      ...this.driver.describe(),
+      kind: 'shard',
+      shard: {
+        ...this.#machine.describe(),
+        ...transactions,
+        ...(perSecond !== undefined && { writesPerSecond: perSecond }),
+      },
+    }
   }
 
   stop(): void {
@@ -110,24 +136,40 @@ export class DataGroup {
   }
 
   #stay(): void {
-    this.#stays = { despite: this.#entry()?.preferredLeader, untilMs: this.#host.reach.nowMs() + this.#host.limits.leaderStaysMs }
+    this.#stays = {
+      despite: this.#entry()?.preferredLeader,
+      untilMs: this.#host.reach.nowMs() + this.#host.limits.leaderStaysMs,
+    }
   }
 
   #stepFor(entry: ShardEntry): Control | null {
     const { nodeId, addressOf, reach } = this.#host
     const nowMs = reach.nowMs()
     const mayHandOver = this.#stays?.despite !== entry.preferredLeader || nowMs >= this.#stays.untilMs
-    return nextStep(entry, { nodeId, addressOf, mayHandOver, members: this.driver.machine.members, isInStep: (id) => this.#inStep.has(id, nowMs) })
+    return nextStep(entry, {
+      nodeId,
+      addressOf,
+      mayHandOver,
+      members: this.driver.machine.members,
+      isInStep: (id) => this.#inStep.has(id, nowMs),
+    })
   }
 
-  * #report(members: readonly string[]): Procedure<void> {
+  *#report(members: readonly string[]): Procedure<void> {
     const { tableCallMs, reviewEveryMs } = this.#host.limits
-    yield* ask({ group: CONFIGURATION_GROUP, kind: 'propose', payload: encodeTableChange({ kind: 'members', group: this.id, members }) }, tableCallMs)
+    yield* ask(
+      {
+        group: CONFIGURATION_GROUP,
+        kind: 'propose',
+        payload: encodeTableChange({ kind: 'members', group: this.id, members }),
+      },
+      tableCallMs,
+    )
     yield* pause(reviewEveryMs)
   }
 
   /** Reads the table first: by an old one this leader would undo what the one before it did. */
-  * #steer(): Procedure<void> {
+  *#steer(): Procedure<void> {
     const { tableCallMs, reviewEveryMs } = this.#host.limits
     const answer = yield* ask({ group: CONFIGURATION_GROUP, kind: 'read', payload: TABLE_QUERY }, tableCallMs)
     const table = answer.kind === 'answered' ? decodeTable(answer.reply) : null
@@ -136,6 +178,12 @@ export class DataGroup {
     if (step === null) return yield* pause(reviewEveryMs)
     // Writes wait during a transfer, so one that fails is not tried again soon.
     if (step.kind === 'transfer-leadership') this.#stay()
-    yield* waitFor((reach, resume) => { this.driver.control(step, () => { reach.after(reviewEveryMs, () => { resume(undefined) }) }) })
+    yield* waitFor((reach, resume) => {
+      this.driver.control(step, () => {
+        reach.after(reviewEveryMs, () => {
+          resume(undefined)
+        })
+      })
+    })
   }
 }

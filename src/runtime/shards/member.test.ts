@@ -15,9 +15,15 @@ function filled(groups: number): Members {
 
 const entryOf = (members: Members, group: number) => present(groupOf(members.table, group), 'the group exists')
 const add = (members: Members) => members.change({ kind: 'add', after: members.table.plan.id, nodes: members.nodes })
-const finish = (members: Members): void => { members.until(() => !isPlanRunning(members.table) && members.isSettled) }
+const finish = (members: Members): void => {
+  members.until(() => !isPlanRunning(members.table) && members.isSettled)
+}
 const assign = (members: Members, wanted: readonly string[]) =>
-  members.change({ kind: 'assign', version: members.table.version, groups: [{ id: 1, wanted, preferredLeader: wanted[0] ?? '' }] })
+  members.change({
+    kind: 'assign',
+    version: members.table.version,
+    groups: [{ id: 1, wanted, preferredLeader: wanted[0] ?? '' }],
+  })
 
 test('a group is added although the leader of the move dies, and then the cluster has nothing to do', () => {
   const members = filled(2)
@@ -29,7 +35,12 @@ test('a group is added although the leader of the move dies, and then the cluste
   members.start(mover)
   finish(members)
   expect(KEYS.map((key) => members.get(key))).toEqual(KEYS)
-  expect(members.at(members.leaderOf(3)).describe().find(({ groupId }) => groupId === '3')?.shard?.keys).toBeGreaterThan(0)
+  expect(
+    members
+      .at(members.leaderOf(3))
+      .describe()
+      .find(({ groupId }) => groupId === '3')?.shard?.keys,
+  ).toBeGreaterThan(0)
   members.pass(2_000)
   expect(members.nowMs - members.busyAtMs).toBeGreaterThan(1_000)
 })
@@ -62,11 +73,20 @@ test('a group moves to other members and back, and a member that returns finds i
 test('a voter stays until the member that replaces it has caught up', () => {
   const members = filled(1)
   const { wanted, preferredLeader } = entryOf(members, 1)
-  const heir = present(members.ids.findLast((id) => !wanted.includes(id)), 'a free member')
+  const heir = present(
+    members.ids.findLast((id) => !wanted.includes(id)),
+    'a free member',
+  )
   members.kill(heir)
   assign(members, [preferredLeader, ...wanted.filter((id) => id !== preferredLeader).slice(1), heir])
   members.pass(2_000)
-  expect(members.at(preferredLeader).driverOf(1)?.machine.members.filter(({ voter }) => voter).map(({ id }) => id)).toEqual(wanted.toSorted())
+  expect(
+    members
+      .at(preferredLeader)
+      .driverOf(1)
+      ?.machine.members.filter(({ voter }) => voter)
+      .map(({ id }) => id),
+  ).toEqual(wanted.toSorted())
   members.start(heir)
   finish(members)
 })
@@ -85,8 +105,14 @@ test('the logs of a removed group are deleted, and no restart creates them again
 test('the leader that an operator chose stays for a while, then the preferred one leads again', () => {
   const members = new Members(1)
   const { wanted, preferredLeader } = entryOf(members, 1)
-  const chosen = present(wanted.find((id) => id !== preferredLeader), 'a follower')
-  members.at(preferredLeader).driverOf(1)?.control({ kind: 'transfer-leadership', to: chosen }, () => undefined)
+  const chosen = present(
+    wanted.find((id) => id !== preferredLeader),
+    'a follower',
+  )
+  members
+    .at(preferredLeader)
+    .driverOf(1)
+    ?.control({ kind: 'transfer-leadership', to: chosen }, () => undefined)
   members.pass(MEMBER_LIMITS.leaderStaysMs - 100)
   expect(members.leaderOf(1)).toBe(chosen)
   members.until(() => members.leaderOf(1) === preferredLeader)
@@ -94,7 +120,13 @@ test('the leader that an operator chose stays for a while, then the preferred on
 
 test('a move to members with little disk left is taken back', () => {
   const members = filled(2)
-  members.freeBytes.set(present(entryOf(members, 2).wanted.find((id) => id !== members.leaderOf(0)), 'a member'), 1024 * 1024)
+  members.freeBytes.set(
+    present(
+      entryOf(members, 2).wanted.find((id) => id !== members.leaderOf(0)),
+      'a member',
+    ),
+    1024 * 1024,
+  )
   members.change({ kind: 'move', after: 0, slots: entryOf(members, 1).slots, to: 2 })
   finish(members)
   expect(members.table.moves[0]).toMatchObject({ state: 'taken-back', failure: 'no-space' })
@@ -107,7 +139,12 @@ test('a client cannot change the table, an operator hears why a change is refuse
   expect(members.ask({ group: 0, kind: 'propose', payload: encodeTableChange(remove) })).toEqual({ kind: 'malformed' })
   expect(members.change(remove)).toMatchObject({ kind: 'refused', message: 'Group 1 is the last group.' })
   const random = seededRandom(1)
-  for (let count = 0; count < 2_000; count++) members.at('n1').receive('n2', Uint8Array.from({ length: count % 9 }, () => random.integer(0, 6)), count % 2 === 0 ? CALLS : 77)
+  for (let count = 0; count < 2_000; count++)
+    members.at('n1').receive(
+      'n2',
+      Uint8Array.from({ length: count % 9 }, () => random.integer(0, 6)),
+      count % 2 === 0 ? CALLS : 77,
+    )
   members.put('a', 'b')
   expect(members.get('a')).toBe('b')
 })

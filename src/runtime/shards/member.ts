@@ -1,13 +1,26 @@
 /**
- * One process of a sharded cluster. It runs the configuration group, and with the table of that group decides which other groups to run.
+ * One process of a sharded cluster. It runs the configuration group, and with the table of that group decides which
+ * other groups to run.
  *
- * A group never begins from an empty log where it has run before. Its log stays until the group ends, and is deleted only after the end is durable in
- * the log of the configuration group. After a start that log is applied again from an older table, so no log is created before it is applied in full.
+ * A group never begins from an empty log where it has run before. Its log stays until the group ends, and is deleted
+ * only after the end is durable in the log of the configuration group. After a start that log is applied again from an
+ * older table, so no log is created before it is applied in full.
  */
 import { ok, present, type Failure, type Result } from '../../core/base'
 import { lineageOf, type ControlOutcome } from '../../core/machine'
 import type { GroupObservation, MemberClaim, MoveProgress, ShardEntry, ShardTable } from '../../core/observation'
-import { carryOutPlan, CONFIGURATION_GROUP, ConfigurationMachine, decodeChanged, groupOf, isForMembersOnly, isPlanRunning, membersOf, ShardMachine, type Ask } from '../../core/shards'
+import {
+  carryOutPlan,
+  CONFIGURATION_GROUP,
+  ConfigurationMachine,
+  decodeChanged,
+  groupOf,
+  isForMembersOnly,
+  isPlanRunning,
+  membersOf,
+  ShardMachine,
+  type Ask,
+} from '../../core/shards'
 import type { StateMachine } from '../../core/statemachine'
 import { Driver } from '../driver'
 import type { StorageFailureCode } from '../ports'
@@ -51,9 +64,16 @@ export class ShardMember {
     this.#logs = new Set(options.logs.found.keys())
     this.#space = new Space(options, this.#limits)
     this.#calls = new Calls({
-      ...options, limits: this.#limits,
-      after: (ms, run) => { options.after(ms, () => { if (!this.#isStopped) run() }) },
-      serve: (ask, done) => { this.#carryOut(ask, done) },
+      ...options,
+      limits: this.#limits,
+      after: (ms, run) => {
+        options.after(ms, () => {
+          if (!this.#isStopped) run()
+        })
+      },
+      serve: (ask, done) => {
+        this.#carryOut(ask, done)
+      },
       leaderOf: (group) => this.driverOf(group)?.machine.status().leaderId ?? null,
       candidatesOf: (group) => this.#candidatesOf(group),
     })
@@ -74,7 +94,9 @@ export class ShardMember {
     if (this.#options.nowMs() - (this.#reviewed?.atMs ?? -Infinity) >= this.#limits.reviewEveryMs) this.#review()
   }
 
-  /** A frame of a group that does not run here is dropped: members learn of a change of the table at different times. */
+  /**
+   * A frame of a group that does not run here is dropped: members learn of a change of the table at different times.
+   */
   receive(from: string, frame: Uint8Array, group: number): void {
     if (group !== CALLS) this.driverOf(group)?.receive(from, frame)
     else if (!this.#isStopped && !this.#space.receive(from, frame)) this.#calls.receive(from, frame)
@@ -99,7 +121,10 @@ export class ShardMember {
     else this.#carryOut(ask, done)
   }
 
-  /** Returns a member of a group that does not run here, for a client to ask next. Null if the table does not know the group. */
+  /**
+   * Returns a member of a group that does not run here, for a client to ask next. Null if the table does not know the
+   * group.
+   */
   memberOf(group: number): string | null {
     const others = groupOf(this.table, group)?.members.filter((id) => id !== this.#options.nodeId) ?? []
     return others[this.#options.random.integer(0, others.length)] ?? null
@@ -109,7 +134,12 @@ export class ShardMember {
   changeTable(command: Uint8Array, done: (outcome: ControlOutcome) => void): void {
     this.#main.propose(command, (outcome) => {
       if (outcome.kind === 'not-leader' || outcome.kind === 'unknown') return done(outcome)
-      if (outcome.kind !== 'applied') return done({ kind: 'refused', code: 'not-ready', message: 'The configuration group is too busy to change the table.' })
+      if (outcome.kind !== 'applied')
+        return done({
+          kind: 'refused',
+          code: 'not-ready',
+          message: 'The configuration group is too busy to change the table.',
+        })
       const changed = decodeChanged(outcome.reply)
       done(changed.ok ? { kind: 'done' } : { kind: 'refused', code: 'not-supported', message: changed.error.message })
     })
@@ -119,7 +149,10 @@ export class ShardMember {
   describe(): readonly GroupObservation[] {
     const progress = this.#progress !== null && this.#main.machine.status().isLeader ? [this.#progress] : []
     const groups = [...this.#groups.values()].sort((one, other) => one.id - other.id)
-    return [{ ...this.#main.describe(), kind: 'meta', placement: { table: this.table, progress } }, ...groups.map((group) => group.describe())]
+    return [
+      { ...this.#main.describe(), kind: 'meta', placement: { table: this.table, progress } },
+      ...groups.map((group) => group.describe()),
+    ]
   }
 
   /** Answers all that waits, and accepts nothing more. The logs are left to their owner. */
@@ -134,7 +167,8 @@ export class ShardMember {
 
   #carryOut({ group, kind, payload, demand }: Ask, done: (outcome: Outcome) => void): void {
     const driver = this.driverOf(group)
-    if (driver === undefined) done(kind === 'look' ? { kind: 'unmet', why: 'no-data' } : { kind: 'not-leader', leaderId: this.memberOf(group) })
+    if (driver === undefined)
+      done(kind === 'look' ? { kind: 'unmet', why: 'no-data' } : { kind: 'not-leader', leaderId: this.memberOf(group) })
     else if (kind === 'look') done({ kind: 'answered', reply: driver.state.query(payload) })
     else if (kind === 'read') driver.read(payload, done, undefined, demand)
     else driver.propose(payload, done, undefined, demand)
@@ -147,7 +181,9 @@ export class ShardMember {
   }
 
   #addressOf(memberId: string): string {
-    return [...this.#main.machine.members, ...this.#options.members].find(({ id }) => id === memberId)?.address ?? memberId
+    return (
+      [...this.#main.machine.members, ...this.#options.members].find(({ id }) => id === memberId)?.address ?? memberId
+    )
   }
 
   /** Groups with a log here run before the table is known: their keys do not depend on the configuration group. */
@@ -164,15 +200,52 @@ export class ShardMember {
     return ok()
   }
 
-  #openDriver(group: number, log: GroupLog, members: readonly MemberClaim[], stateMachine: StateMachine): Result<Driver, 'corrupt'> {
-    const { clusterId, nodeId, timing, random, nowMs, protocol, recoveries, send, requestFlush, limits, onBusy, onEvent, onApply, onRestored } = this.#options
+  #openDriver(
+    group: number,
+    log: GroupLog,
+    members: readonly MemberClaim[],
+    stateMachine: StateMachine,
+  ): Result<Driver, 'corrupt'> {
+    const {
+      clusterId,
+      nodeId,
+      timing,
+      random,
+      nowMs,
+      protocol,
+      recoveries,
+      send,
+      requestFlush,
+      limits,
+      onBusy,
+      onEvent,
+      onApply,
+      onRestored,
+    } = this.#options
     const isMain = group === CONFIGURATION_GROUP
     const opened = Driver.open({
-      storage: log.storage, recovered: log.recovered, groupId: isMain ? 'configuration' : String(group), nodeId, members, timing, random, stateMachine, onBusy, nowMs,
-      protocol: protocol(group), limits: { commandBytesMax: this.#limits.commandBytesMax, ...limits },
+      storage: log.storage,
+      recovered: log.recovered,
+      groupId: isMain ? 'configuration' : String(group),
+      nodeId,
+      members,
+      timing,
+      random,
+      stateMachine,
+      onBusy,
+      nowMs,
+      protocol: protocol(group),
+      limits: { commandBytesMax: this.#limits.commandBytesMax, ...limits },
       levels: { lineage: () => lineageOf(isMain ? clusterId : `${clusterId}/${group}`, recoveries?.(group)), nowMs },
-      transport: { send: (to, frame, kind) => { send(to, group, frame, kind) }, statistics: () => [] },
-      requestFlush: () => { requestFlush(group) },
+      transport: {
+        send: (to, frame, kind) => {
+          send(to, group, frame, kind)
+        },
+        statistics: () => [],
+      },
+      requestFlush: () => {
+        requestFlush(group)
+      },
       onEvent: (event) => {
         this.#groups.get(group)?.noticed(event)
         onEvent?.(event, group)
@@ -183,8 +256,12 @@ export class ShardMember {
         this.#groups.get(group)?.applied(index, command)
         onApply?.(group, index, command, reply)
       },
-      onRestored: (index) => { onRestored?.(group, index) },
-      onStopped: (failure) => { this.#fail(failure) },
+      onRestored: (index) => {
+        onRestored?.(group, index)
+      },
+      onStopped: (failure) => {
+        this.#fail(failure)
+      },
     })
     if (opened.ok) this.#drivers.set(group, opened.value)
     return opened
@@ -195,7 +272,13 @@ export class ShardMember {
     const machine = new ShardMachine(id, firstTable, sessionLimits, ledgerLimits)
     const opened = this.#openDriver(id, log, this.#firstMembers(founders), machine)
     if (!opened.ok) return opened
-    const host = { ...this.#options, limits: this.#limits, reach: this.#calls, table: () => this.table, addressOf: (member: string) => this.#addressOf(member) }
+    const host = {
+      ...this.#options,
+      limits: this.#limits,
+      reach: this.#calls,
+      table: () => this.table,
+      addressOf: (member: string) => this.#addressOf(member),
+    }
     this.#groups.set(id, new DataGroup(id, opened.value, machine, host))
     onOpened?.(id, opened.value, machine)
     return opened
@@ -203,22 +286,35 @@ export class ShardMember {
 
   /** The members before the first entry of the log. A member that joins later begins as a learner. */
   #firstMembers(founders: readonly string[]): readonly MemberClaim[] {
-    return [...new Set([...founders, this.#options.nodeId])].map((each) => ({ id: each, name: each, address: this.#addressOf(each), voter: founders.includes(each) }))
+    return [...new Set([...founders, this.#options.nodeId])].map((each) => ({
+      id: each,
+      name: each,
+      address: this.#addressOf(each),
+      voter: founders.includes(each),
+    }))
   }
 
   #review(): void {
     if (this.#isStopped) return
     this.#reviewed = { table: this.table, atMs: this.#options.nowMs() }
-    for (const id of new Set([...this.#logs, ...this.table.groups.map((entry) => entry.id)])) if (!this.#changing.has(id)) this.#place(id)
+    for (const id of new Set([...this.#logs, ...this.table.groups.map((entry) => entry.id)]))
+      if (!this.#changing.has(id)) this.#place(id)
     const groups = [...this.#groups.values()]
     for (const group of groups) group.review()
     const before = this.#leadership
     this.#leadership = Leadership.of(this.#main, this.#calls, before)
     if (this.#leadership !== before) this.#progress = null
-    if (this.#leadership?.isCaughtUp === true && isPlanRunning(this.table)) this.#leadership.carryOut('moves', () => carryOutPlan({
-      table: () => this.table, report: (progress) => { this.#progress = progress }, limits: { ...this.#options.moveLimits },
-      hasSpace: (group, bytes) => this.#space.hasRoom(this.#candidatesOf(group), bytes),
-    }))
+    if (this.#leadership?.isCaughtUp === true && isPlanRunning(this.table))
+      this.#leadership.carryOut('moves', () =>
+        carryOutPlan({
+          table: () => this.table,
+          report: (progress) => {
+            this.#progress = progress
+          },
+          limits: { ...this.#options.moveLimits },
+          hasSpace: (group, bytes) => this.#space.hasRoom(this.#candidatesOf(group), bytes),
+        }),
+      )
     if (this.#leadership?.isBusy === true || groups.some(({ isBusy }) => isBusy)) this.#options.onBusy?.()
   }
 
@@ -233,13 +329,22 @@ export class ShardMember {
     const group = this.#groups.get(id)
     if (group === undefined) {
       if (isPlaced && (isReplayed || this.#logs.has(id))) this.#open(entry)
-      else if (hasEnded && persistedIndex >= appliedIndex) this.#change(id, (done) => { logs.remove(id, done) }, () => this.#logs.delete(id))
+      else if (hasEnded && persistedIndex >= appliedIndex)
+        this.#change(
+          id,
+          (done) => {
+            logs.remove(id, done)
+          },
+          () => this.#logs.delete(id),
+        )
       return
     }
     if (isPlaced) return
-    // While its own log names it, a member goes only if it has no leader to hear of its removal from, and the table is not an old one.
+    // While its own log names it, a member goes only if it has no leader to hear of its removal from, and the table is
+    // not an old one.
     const isNamed = group.driver.machine.members.some((member) => member.id === nodeId)
-    const isForgotten = isReplayed && this.#main.machine.status().leaderId !== null && group.driver.machine.status().leaderId === null
+    const isForgotten =
+      isReplayed && this.#main.machine.status().leaderId !== null && group.driver.machine.status().leaderId === null
     if (hasEnded || !isNamed || isForgotten) this.#close(group)
   }
 
@@ -271,7 +376,9 @@ export class ShardMember {
     this.#groups.delete(id)
     this.#drivers.delete(id)
     this.#options.onClosed?.(id)
-    this.#change(id, (done) => { this.#options.logs.close(id, done) })
+    this.#change(id, (done) => {
+      this.#options.logs.close(id, done)
+    })
   }
 
   #fail(failure: Failure<StorageFailureCode>): void {

@@ -42,13 +42,21 @@ export class Members {
 
   /** The newest table that a running member knows. */
   get table(): ShardTable {
-    return [...this.running.values()].map(({ table }) => table).reduce((newest, each) => (each.version > newest.version ? each : newest))
+    return [...this.running.values()]
+      .map(({ table }) => table)
+      .reduce((newest, each) => (each.version > newest.version ? each : newest))
   }
 
   /** Every group runs where the table wants it, under the leader that it prefers. */
   get isSettled(): boolean {
-    return this.leaderOf(0) !== undefined && this.table.groups.every(({ id, wanted, members, preferredLeader }) =>
-      this.leaderOf(id) === preferredLeader && [this.runners(id), members].every((ids) => ids.toSorted().join() === wanted.toSorted().join()))
+    return (
+      this.leaderOf(0) !== undefined &&
+      this.table.groups.every(
+        ({ id, wanted, members, preferredLeader }) =>
+          this.leaderOf(id) === preferredLeader &&
+          [this.runners(id), members].every((ids) => ids.toSorted().join() === wanted.toSorted().join()),
+      )
+    )
   }
 
   at(id: string | undefined): ShardMember {
@@ -72,7 +80,8 @@ export class Members {
   }
 
   until(holds: () => boolean): void {
-    for (const endMs = this.nowMs + PATIENCE_MS; !holds(); this.pass(5)) if (this.nowMs > endMs) throw new Error(`It never came true: ${String(holds)}`)
+    for (const endMs = this.nowMs + PATIENCE_MS; !holds(); this.pass(5))
+      if (this.nowMs > endMs) throw new Error(`It never came true: ${String(holds)}`)
   }
 
   kill(id: string): void {
@@ -82,19 +91,27 @@ export class Members {
 
   change(change: TableChange): ControlOutcome {
     this.until(() => this.leaderOf(0) !== undefined)
-    return this.#outcome<ControlOutcome>((done) => { this.at(this.leaderOf(0)).changeTable(encodeTableChange(change), done) })
+    return this.#outcome<ControlOutcome>((done) => {
+      this.at(this.leaderOf(0)).changeTable(encodeTableChange(change), done)
+    })
   }
 
   /** Asks the leader of the group, as a client would. */
   ask(ask: Ask) {
     this.until(() => this.leaderOf(ask.group) !== undefined)
-    return this.#outcome<Parameters<Parameters<ShardMember['serve']>[1]>[0]>((done) => { this.at(this.leaderOf(ask.group)).serve(ask, done) })
+    return this.#outcome<Parameters<Parameters<ShardMember['serve']>[1]>[0]>((done) => {
+      this.at(this.leaderOf(ask.group)).serve(ask, done)
+    })
   }
 
   put(key: string, value: string): void {
     const operation = { kind: 'put', key, value: utf8Encode(value) } as const
     const clientId = (++this.#writes).toString(16).padStart(16, '0')
-    this.ask({ group: ownerOf(this.table, slotOf(key)), kind: 'propose', payload: encodeCommand({ kind: 'once', clientId, after: 0, operation }) })
+    this.ask({
+      group: ownerOf(this.table, slotOf(key)),
+      kind: 'propose',
+      payload: encodeCommand({ kind: 'once', clientId, after: 0, operation }),
+    })
   }
 
   get(key: string, group = ownerOf(this.table, slotOf(key))): string | null {
@@ -106,37 +123,70 @@ export class Members {
   start(nodeId: string): void {
     const disk = present(this.disks.get(nodeId), 'a disk')
     const isAlive = (): boolean => opened.ok && this.running.get(nodeId) === opened.value
-    const after = (ms: number, run: () => void): void => { this.#after(ms, () => { if (isAlive()) run() }) }
+    const after = (ms: number, run: () => void): void => {
+      this.#after(ms, () => {
+        if (isAlive()) run()
+      })
+    }
     const logOf = ({ founders, records }: KeptLog): GroupLog & Pick<KeptLog, 'founders'> => ({
-      founders, recovered: records.map((record, location) => ({ ...record, location })),
+      founders,
+      recovered: records.map((record, location) => ({ ...record, location })),
       storage: {
         append: (added, done) => {
-          after(1, () => { done(ok()) })
+          after(1, () => {
+            done(ok())
+          })
           return added.map((record) => records.push(record) - 1)
         },
-        read: (location) => present(records[location], 'a record'), release: () => undefined, bytesUsed: () => 0,
+        read: (location) => present(records[location], 'a record'),
+        release: () => undefined,
+        bytesUsed: () => 0,
       },
     })
     const opened = ShardMember.open({
-      clusterId: 'shop', nodeId, firstTable: this.#first, timing: TIMING, random: seededRandom(++this.#starts), nowMs: () => this.nowMs, after, protocol: () => raftProtocol(),
-      members: this.ids.map((id, at) => ({ id, name: id, address: id, voter: at < 3 })), configurationLog: logOf(present(disk.get(0), 'the log of group 0')),
+      clusterId: 'shop',
+      nodeId,
+      firstTable: this.#first,
+      timing: TIMING,
+      random: seededRandom(++this.#starts),
+      nowMs: () => this.nowMs,
+      after,
+      protocol: () => raftProtocol(),
+      members: this.ids.map((id, at) => ({ id, name: id, address: id, voter: at < 3 })),
+      configurationLog: logOf(present(disk.get(0), 'the log of group 0')),
       logs: {
         found: new Map([...disk].filter(([group]) => group > 0).map(([group, kept]) => [group, logOf(kept)])),
         open: (group, founders, done) => {
           if (!disk.has(group)) this.created.push(`${nodeId}/${group}`)
           const kept = disk.get(group) ?? { founders, records: [] }
           disk.set(group, kept)
-          after(1, () => { done(ok(logOf(kept))) })
+          after(1, () => {
+            done(ok(logOf(kept)))
+          })
         },
-        close: (_group, done) => { after(1, done) },
+        close: (_group, done) => {
+          after(1, done)
+        },
         remove: (group, done) => {
           disk.delete(group)
           after(1, done)
         },
       },
-      send: (to, group, frame) => { if (!this.isLost(nodeId, to, group)) this.#after(1, () => this.running.get(to)?.receive(nodeId, frame, group)) },
-      requestFlush: (group) => { after(0, () => { this.at(nodeId).flush(group) }) },
-      freeBytes: () => this.freeBytes.get(nodeId) ?? null, onBusy: () => { this.busyAtMs = this.nowMs }, onStopped: ({ message }) => { throw new Error(message) },
+      send: (to, group, frame) => {
+        if (!this.isLost(nodeId, to, group)) this.#after(1, () => this.running.get(to)?.receive(nodeId, frame, group))
+      },
+      requestFlush: (group) => {
+        after(0, () => {
+          this.at(nodeId).flush(group)
+        })
+      },
+      freeBytes: () => this.freeBytes.get(nodeId) ?? null,
+      onBusy: () => {
+        this.busyAtMs = this.nowMs
+      },
+      onStopped: ({ message }) => {
+        throw new Error(message)
+      },
     })
     this.running.set(nodeId, present(opened.ok ? opened.value : null, 'the logs open'))
   }

@@ -1,4 +1,6 @@
-/** How much disk the members have left. A move asks, so that it is taken back before a member of its target has to stop. */
+/**
+ * How much disk the members have left. A move asks, so that it is taken back before a member of its target has to stop.
+ */
 import { ByteReader, ByteWriter } from '../../core/base'
 import { pause, type Procedure } from '../../core/shards'
 import { CALL_KINDS, CALLS } from './calls'
@@ -37,16 +39,22 @@ export class Space {
   }
 
   /** Returns false if one of the members is known to lack the room for `bytes` more. */
-  * hasRoom(memberIds: readonly string[], bytes: number): Procedure<boolean> {
+  *hasRoom(memberIds: readonly string[], bytes: number): Procedure<boolean> {
     const { nowMs, send } = this.#host
     const { spaceReserveBytes, spaceFactor, spaceWaitMs, spaceDoubtMs, spaceKnownForMs } = this.#limits
     const askedAtMs = nowMs()
     const question = Uint8Array.of(CALL_KINDS.spaceQuestion)
     const lacksRoom = (id: string): boolean => {
       const told = this.#told.get(id)
-      return told !== undefined && askedAtMs - told.atMs <= spaceKnownForMs && (told.freeBytes ?? Infinity) < spaceReserveBytes + spaceFactor * bytes
+      return (
+        told !== undefined &&
+        askedAtMs - told.atMs <= spaceKnownForMs &&
+        (told.freeBytes ?? Infinity) < spaceReserveBytes + spaceFactor * bytes
+      )
     }
-    const isAwaited = (id: string): boolean => (this.#told.get(id)?.atMs ?? -Infinity) < askedAtMs && nowMs() - askedAtMs < (lacksRoom(id) ? spaceDoubtMs : spaceWaitMs)
+    const isAwaited = (id: string): boolean =>
+      (this.#told.get(id)?.atMs ?? -Infinity) < askedAtMs &&
+      nowMs() - askedAtMs < (lacksRoom(id) ? spaceDoubtMs : spaceWaitMs)
     for (const id of memberIds) {
       if (id === this.#host.nodeId) this.receive(id, question)
       else send(id, CALLS, question, 'space-question')

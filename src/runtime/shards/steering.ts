@@ -1,4 +1,6 @@
-/** The leader of a group with data brings its members and its leadership to what the table wants, one step at a time. */
+/**
+ * The leader of a group with data brings its members and its leadership to what the table wants, one step at a time.
+ */
 import type { Control, MemberChange } from '../../core/machine'
 import type { GroupObservation, MemberClaim, ShardEntry } from '../../core/observation'
 import type { MemberLimits } from './limits'
@@ -15,16 +17,26 @@ export interface Situation {
 
 const change = (one: MemberChange): Control => ({ kind: 'change-members', mode: 'single', changes: [one] })
 
-/** Returns null if nothing is to be done, or nothing can be done yet. A voter goes only after all that are wanted vote. */
-export function nextStep({ wanted, preferredLeader }: ShardEntry, { nodeId, members, isInStep, mayHandOver, addressOf }: Situation): Control | null {
+/**
+ * Returns null if nothing is to be done, or nothing can be done yet. A voter goes only after all that are wanted vote.
+ */
+export function nextStep(
+  { wanted, preferredLeader }: ShardEntry,
+  { nodeId, members, isInStep, mayHandOver, addressOf }: Situation,
+): Control | null {
   const votes = (id: string): boolean => members.some((member) => member.id === id && member.voter)
   const missing = wanted.find((id) => !members.some((member) => member.id === id))
-  if (missing !== undefined) return change({ kind: 'set', id: missing, address: addressOf(missing), member: 'learner', promote: true })
+  if (missing !== undefined)
+    return change({ kind: 'set', id: missing, address: addressOf(missing), member: 'learner', promote: true })
   const isReplaced = wanted.every(votes)
   const surplus = members.find(({ id, voter }) => id !== nodeId && !wanted.includes(id) && (isReplaced || !voter))
   if (surplus !== undefined) return change({ kind: 'remove', id: surplus.id })
   const mustGo = isReplaced && !wanted.includes(nodeId)
-  const heirs = mustGo ? [preferredLeader, ...wanted] : mayHandOver && preferredLeader !== nodeId ? [preferredLeader] : []
+  const heirs = mustGo
+    ? [preferredLeader, ...wanted]
+    : mayHandOver && preferredLeader !== nodeId
+      ? [preferredLeader]
+      : []
   const to = heirs.find((id) => votes(id) && isInStep(id))
   return to === undefined ? null : { kind: 'transfer-leadership', to }
 }
@@ -41,8 +53,14 @@ export class InStep {
   }
 
   note(peers: GroupObservation['peers'], nowMs: number): void {
-    const keeping = peers.filter(({ flow, lag: { entries, silentForMs } }) =>
-      flow === 'replicate' && typeof entries === 'bigint' && entries <= this.#limits.inStepEntriesMax && typeof silentForMs === 'number' && silentForMs <= this.#silentMsMax)
+    const keeping = peers.filter(
+      ({ flow, lag: { entries, silentForMs } }) =>
+        flow === 'replicate' &&
+        typeof entries === 'bigint' &&
+        entries <= this.#limits.inStepEntriesMax &&
+        typeof silentForMs === 'number' &&
+        silentForMs <= this.#silentMsMax,
+    )
     this.#sinceMs = new Map(keeping.map(({ id }) => [id, this.#sinceMs.get(id) ?? nowMs]))
   }
 

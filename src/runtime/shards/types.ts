@@ -11,11 +11,15 @@ import type { MemberLimits } from './limits'
 export type GroupLog = Pick<DriverOptions, 'storage' | 'recovered'>
 
 /**
- * The logs of the groups with data. A log is kept until its group ends, also after this process has left the group: it may join again, and must
- * then know its votes. The owner refuses to start if a log is missing. The member makes one call at a time for each group.
+ * The logs of the groups with data. A log is kept until its group ends, also after this process has left the group: it
+ * may join again, and must then know its votes. The owner refuses to start if a log is missing. The member makes one
+ * call at a time for each group.
  */
 export interface GroupLogs {
-  /** All logs that exist at the start, opened. The founders are kept with each: its log need not name them, and the table may not know the group yet. */
+  /**
+   * All logs that exist at the start, opened. The founders are kept with each: its log need not name them, and the
+   * table may not know the group yet.
+   */
   readonly found: ReadonlyMap<number, GroupLog & { readonly founders: readonly string[] }>
   /** Opens the log that was kept, or creates one. Calls back after it has returned. */
   open(group: number, founders: readonly string[], done: (opened: Result<GroupLog, StorageFailureCode>) => void): void

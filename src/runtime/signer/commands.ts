@@ -1,7 +1,7 @@
 /**
- * Commands in a group that tolerates liars (Castro and Liskov, section 4.1: clients sign their requests). Each is signed with the key that the
- * clients of the group share, so that no replica can make one up or alter one. What a replica proposes by itself is not signed; which of those are
- * taken the group decides.
+ * Commands in a group that tolerates liars (Castro and Liskov, section 4.1: clients sign their requests). Each is
+ * signed with the key that the clients of the group share, so that no replica can make one up or alter one. What a
+ * replica proposes by itself is not signed; which of those are taken the group decides.
  */
 import { createHash, sign, verify, type KeyObject } from 'node:crypto'
 import { utf8Encode } from '../../core/base'

@@ -1,4 +1,7 @@
-/** A private key of Ed25519 as it is stored: PKCS #8 in PEM. Whoever writes the file makes it readable by its owner only. */
+/**
+ * A private key of Ed25519 as it is stored: PKCS #8 in PEM. Whoever writes the file makes it readable by its owner
+ * only.
+ */
 import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto'
 import fs from 'node:fs'
 import { fail, ok, type Result } from '../../core/base'
@@ -12,7 +15,10 @@ export function readPrivateKey(file: string): Result<KeyObject, 'bad-key'> {
     const key = createPrivateKey(fs.readFileSync(file))
     return key.asymmetricKeyType === 'ed25519' ? ok(key) : fail('bad-key', 'its key is not of Ed25519.')
   } catch (error) {
-    return fail('bad-key', (error as NodeJS.ErrnoException).code === 'ENOENT' ? 'its key file is missing.' : 'its key file cannot be read.')
+    return fail(
+      'bad-key',
+      (error as NodeJS.ErrnoException).code === 'ENOENT' ? 'its key file is missing.' : 'its key file cannot be read.',
+    )
   }
 }
 

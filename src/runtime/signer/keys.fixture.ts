@@ -15,4 +15,5 @@ export function generateGroupKeys(nodeIds: readonly string[]): Map<string, NodeK
   return new Map([...pairs].map(([nodeId, { seed }]) => [nodeId, { nodeId, seed, publicKeys }]))
 }
 
-export const signerOf = ({ nodeId, seed, publicKeys }: NodeKeys): Result<Signer, 'bad-key'> => openSigner(nodeId, seed, publicKeys)
+export const signerOf = ({ nodeId, seed, publicKeys }: NodeKeys): Result<Signer, 'bad-key'> =>
+  openSigner(nodeId, seed, publicKeys)

@@ -1,5 +1,13 @@
 /** Ed25519 signatures (RFC 8032) and SHA-256 digests of the platform's library, behind the core's Signer port. */
-import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, sign, verify, type KeyObject } from 'node:crypto'
+import {
+  createHash,
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  sign,
+  verify,
+  type KeyObject,
+} from 'node:crypto'
 import { fail, ok, type Result } from '../../core/base'
 import type { Signer } from '../../core/machine'
 
@@ -39,19 +47,29 @@ function publicKeyOf(raw: Uint8Array): KeyObject {
 export const publicKeyOfSeed = (seed: Uint8Array): Uint8Array => rawPublicKey(createPublicKey(privateKeyOf(seed)))
 
 /**
- * Signs with `seed` and verifies with the members' public keys. Fails where a key has the wrong length, or where `nodeId`'s public key is not
- * the seed's: a node that signs what the others cannot verify would only look silent.
+ * Signs with `seed` and verifies with the members' public keys. Fails where a key has the wrong length, or where
+ * `nodeId`'s public key is not the seed's: a node that signs what the others cannot verify would only look silent.
  */
-export function openSigner(nodeId: string, seed: Uint8Array, publicKeys: ReadonlyMap<string, Uint8Array>): Result<Signer, 'bad-key'> {
-  if (seed.length !== SEED_BYTES) return fail('bad-key', `The key of ${nodeId} has ${seed.length} bytes, not ${SEED_BYTES}.`)
+export function openSigner(
+  nodeId: string,
+  seed: Uint8Array,
+  publicKeys: ReadonlyMap<string, Uint8Array>,
+): Result<Signer, 'bad-key'> {
+  if (seed.length !== SEED_BYTES)
+    return fail('bad-key', `The key of ${nodeId} has ${seed.length} bytes, not ${SEED_BYTES}.`)
   const members = new Map<string, KeyObject>()
   for (const [id, raw] of publicKeys) {
-    if (raw.length !== PUBLIC_KEY_BYTES) return fail('bad-key', `The public key of ${id} has ${raw.length} bytes, not ${PUBLIC_KEY_BYTES}.`)
+    if (raw.length !== PUBLIC_KEY_BYTES)
+      return fail('bad-key', `The public key of ${id} has ${raw.length} bytes, not ${PUBLIC_KEY_BYTES}.`)
     members.set(id, publicKeyOf(raw))
   }
   const own = publicKeys.get(nodeId)
   if (own === undefined || !Buffer.from(publicKeyOfSeed(seed)).equals(own)) {
-    return fail('bad-key', `The public key that the group has for ${nodeId} is not the one of its secret key.`, 'Give the node the key file that was made for it.')
+    return fail(
+      'bad-key',
+      `The public key that the group has for ${nodeId} is not the one of its secret key.`,
+      'Give the node the key file that was made for it.',
+    )
   }
   return ok(new Ed25519Signer(privateKeyOf(seed), members))
 }

@@ -1,4 +1,6 @@
-/** The connections of clients, and the memory of answers that they have not read: limited for all together, and in time. */
+/**
+ * The connections of clients, and the memory of answers that they have not read: limited for all together, and in time.
+ */
 import type { Socket } from 'node:net'
 import type { Log } from '../ports'
 import { TCP_LIMITS } from './limits'
@@ -26,7 +28,8 @@ export class Clients {
   add(socket: Socket, outbox: Outbox): void {
     this.#outboxes.set(socket, outbox)
     socket.setTimeout(TCP_LIMITS.unreadTimeoutMs, () => {
-      if (outbox.unread > 0) this.end(socket, `it has read none of its answers for ${TCP_LIMITS.unreadTimeoutMs / 1000} s`)
+      if (outbox.unread > 0)
+        this.end(socket, `it has read none of its answers for ${TCP_LIMITS.unreadTimeoutMs / 1000} s`)
     })
   }
 
@@ -49,6 +52,7 @@ export class Clients {
       bytes += each[1].unread
       if (most === null || each[1].unread > most[1].unread) most = each
     }
-    if (most !== null && bytes > TCP_LIMITS.unreadBytesMax) this.end(most[0], 'of all clients it has the most unread answers, and together they are too many')
+    if (most !== null && bytes > TCP_LIMITS.unreadBytesMax)
+      this.end(most[0], 'of all clients it has the most unread answers, and together they are too many')
   }
 }

@@ -10,7 +10,10 @@ import { CARRYING_PROBE, HEAD_DATA, HEAD_GROUP, HEAD_PIECE, HEAD_PING, HEAD_PONG
 import { Outbox } from './outbox'
 import type { ClientConnection, TcpOptions } from './types'
 
-export interface InboundHost extends Pick<TcpOptions, 'credentials' | 'protocol' | 'clientsMustKnow' | 'onFrame' | 'onClient' | 'log'> {
+export interface InboundHost extends Pick<
+  TcpOptions,
+  'credentials' | 'protocol' | 'clientsMustKnow' | 'onFrame' | 'onClient' | 'log'
+> {
   readonly linkTo: (peerId: string) => Link | undefined
   readonly markDirty: (outbox: Outbox) => void
   readonly clients: Clients
@@ -21,13 +24,15 @@ export interface InboundHost extends Pick<TcpOptions, 'credentials' | 'protocol'
 export function refusalOf(hello: Hello, host: InboundHost): Refusal | null {
   if (hello.clusterId !== host.credentials.clusterId) return 'cluster'
   if (hello.to !== host.credentials.name) return 'node'
-  const knows = hello.protocol === host.protocol || (hello.kind === 'client' && hello.protocol === '' && !host.clientsMustKnow)
+  const knows =
+    hello.protocol === host.protocol || (hello.kind === 'client' && hello.protocol === '' && !host.clientsMustKnow)
   if (!knows) return 'protocol'
   if (hello.kind === 'peer') return host.linkTo(hello.from) === undefined ? 'stranger' : null
   return host.clients.size >= TCP_LIMITS.clientsMax ? 'full' : null
 }
 
-export const admit = (hello: Hello, socket: Socket, host: InboundHost): Admitted => (hello.kind === 'peer' ? admitPeer(hello.from, socket, host) : admitClient(socket, host))
+export const admit = (hello: Hello, socket: Socket, host: InboundHost): Admitted =>
+  hello.kind === 'peer' ? admitPeer(hello.from, socket, host) : admitClient(socket, host)
 
 /** Null unless the frame is a probe that carries its sequence number. */
 function sequenceOf(frame: Uint8Array): number | null {
@@ -47,7 +52,9 @@ function admitPeer(peerId: string, socket: Socket, host: InboundHost): Admitted 
     if (reader.failed) socket.destroy()
     else host.onFrame(peerId, reader.raw(reader.left), group, isOptional)
   }
-  const pieces = new Pieces((group, frame) => { host.onFrame(peerId, frame, group, false) })
+  const pieces = new Pieces((group, frame) => {
+    host.onFrame(peerId, frame, group, false)
+  })
   const count = host.linkTo(peerId)?.tally.connection()
   const onFrame = (frame: Uint8Array): void => {
     count?.(sequenceOf(frame))
@@ -55,11 +62,18 @@ function admitPeer(peerId: string, socket: Socket, host: InboundHost): Admitted 
     link?.heardFrom()
     if (frame[0] === HEAD_DATA) host.onFrame(peerId, frame.subarray(1), 0, false)
     else if (frame[0] === HEAD_GROUP) onGroupFrame(new ByteReader(frame, 1))
-    else if (frame[0] === HEAD_PING && frame[1] === CARRYING_PROBE && frame.length > 2) onGroupFrame(new ByteReader(frame, 2), true)
+    else if (frame[0] === HEAD_PING && frame[1] === CARRYING_PROBE && frame.length > 2)
+      onGroupFrame(new ByteReader(frame, 2), true)
     else if (frame[0] === HEAD_PING) link?.sendOver(outbox, HEAD_PONG, frame.subarray(1))
     else if (frame[0] !== HEAD_PIECE || !pieces.add(new ByteReader(frame, 1))) socket.destroy()
   }
-  return { frameBytesMax: TCP_LIMITS.frameBytesMax, onFrame, onClose: () => { if (host.peers.get(peerId) === socket) host.peers.delete(peerId) } }
+  return {
+    frameBytesMax: TCP_LIMITS.frameBytesMax,
+    onFrame,
+    onClose: () => {
+      if (host.peers.get(peerId) === socket) host.peers.delete(peerId)
+    },
+  }
 }
 
 function admitClient(socket: Socket, host: InboundHost): Admitted {
@@ -67,13 +81,19 @@ function admitClient(socket: Socket, host: InboundHost): Admitted {
   host.clients.add(socket, outbox)
   const connection: ClientConnection = {
     room: () => (socket.destroyed ? 'gone' : outbox.unread < TCP_LIMITS.clientReadsBytesMax ? 'free' : 'full'),
-    send: (frame) => { if (!socket.destroyed && !outbox.add(-1, frame)) host.clients.end(socket, 'it has too many unread answers') },
-    close: () => { socket.end() },
+    send: (frame) => {
+      if (!socket.destroyed && !outbox.add(-1, frame)) host.clients.end(socket, 'it has too many unread answers')
+    },
+    close: () => {
+      socket.end()
+    },
   }
   const handlers = host.onClient(connection)
   return {
     frameBytesMax: TCP_LIMITS.clientFrameBytesMax,
-    onFrame: (frame) => { handlers.onFrame(frame) },
+    onFrame: (frame) => {
+      handlers.onFrame(frame)
+    },
     onClose: () => {
       host.clients.delete(socket)
       handlers.onClose()

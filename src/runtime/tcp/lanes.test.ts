@@ -9,7 +9,8 @@ function slowLink(isLost: (piece: number) => boolean = () => false) {
   const pieces = new Pieces((group, frame) => arrived.push([group, frame]))
   let [room, count] = [0, 0]
   const lanes = new Lanes({
-    isFull: () => room <= 0, bytesPerSecondMax: () => 100_000,
+    isFull: () => room <= 0,
+    bytesPerSecondMax: () => 100_000,
     sendWhole: (bytes) => {
       room--
       arrived.push([bytes[0] ?? 0, bytes.slice(1)])
@@ -37,7 +38,11 @@ test('the vote of one group overtakes the page of another, and each group keeps 
   lanes.send(200, filled(2_000, 2))
   lanes.send(2, Uint8Array.of(7))
   pass(20)
-  expect(arrived).toEqual([[2, Uint8Array.of(7)], [200, filled(10_500, 1)], [200, filled(2_000, 2)]])
+  expect(arrived).toEqual([
+    [2, Uint8Array.of(7)],
+    [200, filled(10_500, 1)],
+    [200, filled(2_000, 2)],
+  ])
 })
 
 test('the halves of two frames that each lost a piece are not joined', () => {
@@ -49,6 +54,7 @@ test('the halves of two frames that each lost a piece are not joined', () => {
 
 test('a piece that is longer than its frame, or of a frame over the limit, is refused', () => {
   const pieces = new Pieces(() => undefined)
-  const piece = (length: number) => new ByteReader(new ByteWriter().varint(1).varint(1).varint(length).varint(0).raw(filled(5, 0)).bytes)
+  const piece = (length: number) =>
+    new ByteReader(new ByteWriter().varint(1).varint(1).varint(length).varint(0).raw(filled(5, 0)).bytes)
   expect([4, 2 ** 40, 5].map((length) => pieces.add(piece(length)))).toEqual([false, false, true])
 })

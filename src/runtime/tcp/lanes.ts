@@ -1,6 +1,7 @@
 /**
- * Groups that share a link take turns on it. Without that, the heartbeats and votes of one group would wait behind the snapshot or the move of another.
- * Frames wait here while the link is full, in one queue for each group, and a large frame leaves in pieces:
+ * Groups that share a link take turns on it. Without that, the heartbeats and votes of one group would wait behind the
+ * snapshot or the move of another. Frames wait here while the link is full, in one queue for each group, and a large
+ * frame leaves in pieces:
  *
  *     piece: group varint | serial of the frame varint | length of the frame varint | offset varint | bytes
  */
@@ -35,9 +36,13 @@ export class Lanes {
     this.#host = host
   }
 
-  /** Drops the frame if its group would then hold more bytes than the queue has left. So one group cannot fill the queue for all. */
+  /**
+   * Drops the frame if its group would then hold more bytes than the queue has left. So one group cannot fill the queue
+   * for all.
+   */
   send(group: number, frame: Uint8Array): void {
-    if (this.#lanes.size === 0 && frame.length <= this.#pieceBytes() && !this.#host.isFull()) return this.#sendWhole(group, frame)
+    if (this.#lanes.size === 0 && frame.length <= this.#pieceBytes() && !this.#host.isFull())
+      return this.#sendWhole(group, frame)
     const lane = this.#lanes.get(group) ?? { frames: [], bytes: 0, offset: 0, serial: 0 }
     if (lane.bytes + frame.length > TCP_LIMITS.peerQueueBytesMax - this.#bytes) return
     lane.frames.push(frame)
@@ -56,7 +61,10 @@ export class Lanes {
 
   #pieceBytes(): number {
     const { pieceBytesMin, pieceBytesMax, pieceMs } = TCP_LIMITS
-    return Math.max(pieceBytesMin, Math.min(pieceBytesMax, Math.floor(((this.#host.bytesPerSecondMax() ?? Infinity) * pieceMs) / 1000)))
+    return Math.max(
+      pieceBytesMin,
+      Math.min(pieceBytesMax, Math.floor(((this.#host.bytesPerSecondMax() ?? Infinity) * pieceMs) / 1000)),
+    )
   }
 
   #sendWhole(group: number, frame: Uint8Array): void {
@@ -84,7 +92,10 @@ export class Lanes {
     const piece = frame.subarray(lane.offset, lane.offset + this.#pieceBytes())
     if (lane.offset === 0) lane.serial = ++this.#serial
     if (piece.length === frame.length) this.#sendWhole(group, frame)
-    else this.#host.sendPiece(new ByteWriter().varint(group).varint(lane.serial).varint(frame.length).varint(lane.offset).raw(piece).bytes)
+    else
+      this.#host.sendPiece(
+        new ByteWriter().varint(group).varint(lane.serial).varint(frame.length).varint(lane.offset).raw(piece).bytes,
+      )
     lane.offset += piece.length
     lane.bytes -= piece.length
     this.#bytes -= piece.length

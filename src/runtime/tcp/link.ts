@@ -59,10 +59,15 @@ export class Link {
     this.sent = new RateMeter(host.nowMs)
     this.shaper = new Shaper({ nowMs: host.nowMs, random: host.random, heldBytesMax: TCP_LIMITS.peerQueueBytesMax })
     this.lanes = new Lanes({
-      isFull: () => (this.outbox?.unread ?? 0) > TCP_LIMITS.backlogBytesMax || this.shaper.backlogMs > TCP_LIMITS.backlogMsMax,
+      isFull: () =>
+        (this.outbox?.unread ?? 0) > TCP_LIMITS.backlogBytesMax || this.shaper.backlogMs > TCP_LIMITS.backlogMsMax,
       bytesPerSecondMax: () => this.shaper.bytesPerSecondMax,
-      sendWhole: (bytes) => { this.send(HEAD_GROUP, bytes) },
-      sendPiece: (bytes) => { this.send(HEAD_PIECE, bytes) },
+      sendWhole: (bytes) => {
+        this.send(HEAD_GROUP, bytes)
+      },
+      sendPiece: (bytes) => {
+        this.send(HEAD_PIECE, bytes)
+      },
     })
   }
 
@@ -106,11 +111,22 @@ export class Link {
     this.dialledMs = this.host.nowMs()
     const { credentials, protocol } = this.host
     const connection = dialMember({
-      credentials, protocol, member: this.peer, timeoutMs: TCP_LIMITS.dialTimeoutMs, frameBytesMax: TCP_LIMITS.frameBytesMax,
-      onWelcome: (socket) => { this.welcomed(new Outbox(socket, TCP_LIMITS.peerQueueBytesMax, this.host.markDirty)) },
-      onFrame: (frame) => { this.answer(frame) },
+      credentials,
+      protocol,
+      member: this.peer,
+      timeoutMs: TCP_LIMITS.dialTimeoutMs,
+      frameBytesMax: TCP_LIMITS.frameBytesMax,
+      onWelcome: (socket) => {
+        this.welcomed(new Outbox(socket, TCP_LIMITS.peerQueueBytesMax, this.host.markDirty))
+      },
+      onFrame: (frame) => {
+        this.answer(frame)
+      },
       onEnd: (reason, refusal) => {
-        if (refusal && reason !== this.lastRefusal) this.host.log.warn(`${this.peer.host}:${this.peer.port} is not node ${this.peer.nodeId} of this cluster: ${reason}.`)
+        if (refusal && reason !== this.lastRefusal)
+          this.host.log.warn(
+            `${this.peer.host}:${this.peer.port} is not node ${this.peer.nodeId} of this cluster: ${reason}.`,
+          )
         if (refusal) this.lastRefusal = reason
         if (this.connection === connection) this.down()
         if (connection.isPortClosed && this.lastHeardMs !== null) this.host.portClosed(this.peer.nodeId)
@@ -119,7 +135,9 @@ export class Link {
     this.connection = connection
   }
 
-  /** One probe, with its time and its sequence number; also gives up a connection on which nothing is answered any more. */
+  /**
+   * One probe, with its time and its sequence number; also gives up a connection on which nothing is answered any more.
+   */
   probe(): void {
     if (this.outbox === null) return
     const now = this.host.nowMs()
@@ -128,7 +146,10 @@ export class Link {
       this.connection?.end('nothing was answered any more')
       return
     }
-    this.send(HEAD_PING, new ByteWriter().varint(Math.max(CARRYING_PROBE + 1, Math.round(now * 1000))).varint(this.sequence + 1).bytes)
+    this.send(
+      HEAD_PING,
+      new ByteWriter().varint(Math.max(CARRYING_PROBE + 1, Math.round(now * 1000))).varint(this.sequence + 1).bytes,
+    )
   }
 
   statistics(): LinkStatistics {
@@ -172,7 +193,8 @@ export class Link {
     reader.varint()
     const now = this.host.nowMs()
     const measuredMs = now - sentUs / 1000
-    if (sentUs === CARRYING_PROBE || !reader.finished || measuredMs < -1 || measuredMs > TCP_LIMITS.deadAfterMs * 2) return
+    if (sentUs === CARRYING_PROBE || !reader.finished || measuredMs < -1 || measuredMs > TCP_LIMITS.deadAfterMs * 2)
+      return
     const rttMs = Math.max(0, measuredMs)
     this.rttMs = this.rttMs === null ? rttMs : this.rttMs + RTT_GAIN * (rttMs - this.rttMs)
     this.askedMs = Infinity
@@ -191,6 +213,8 @@ export class Link {
     assert(this.redialTimer === null, 'one pause at a time')
     const pauseMs = this.redialMs * (0.5 + this.host.random())
     this.redialMs = Math.min(this.redialMs * 2, TCP_LIMITS.redialMsMax)
-    this.redialTimer = setTimeout(() => { this.dial() }, pauseMs)
+    this.redialTimer = setTimeout(() => {
+      this.dial()
+    }, pauseMs)
   }
 }

@@ -13,10 +13,18 @@ function connection(isRead: boolean) {
   const writes: Uint8Array[][] = []
   const stream = new Duplex({
     read: () => undefined,
-    write: (chunk: Uint8Array, _, done) => { writes.push([chunk]); if (isRead) done() },
-    writev: (chunks: { chunk: Uint8Array }[], done) => { writes.push(chunks.map(({ chunk }) => chunk)); if (isRead) done() },
+    write: (chunk: Uint8Array, _, done) => {
+      writes.push([chunk])
+      if (isRead) done()
+    },
+    writev: (chunks: { chunk: Uint8Array }[], done) => {
+      writes.push(chunks.map(({ chunk }) => chunk))
+      if (isRead) done()
+    },
   })
-  const socket = Object.assign(stream, { setTimeout: (_: number, late: () => void) => stream.on('timeout', late) }) as unknown as Socket
+  const socket = Object.assign(stream, {
+    setTimeout: (_: number, late: () => void) => stream.on('timeout', late),
+  }) as unknown as Socket
   return { socket, writes, outbox: new Outbox(socket, 32 * MIB, () => undefined) }
 }
 

@@ -1,10 +1,16 @@
 import type { Socket } from 'node:net'
 import { FRAME_PREFIX_BYTES, writeFramePrefix } from '../../core/wire'
 
-/** A frame of at least so many bytes is written as it is. Smaller ones are copied into one buffer, which costs less than a write of their own. */
+/**
+ * A frame of at least so many bytes is written as it is. Smaller ones are copied into one buffer, which costs less than
+ * a write of their own.
+ */
 const WHOLE_BYTES_MIN = 16 * 1024
 
-/** Frames for one connection, collected during a turn of the event loop and written at once. Their memory must not change after that either. */
+/**
+ * Frames for one connection, collected during a turn of the event loop and written at once. Their memory must not
+ * change after that either.
+ */
 export class Outbox {
   private readonly socket: Socket
   private readonly bytesMax: number

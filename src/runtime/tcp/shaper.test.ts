@@ -4,15 +4,22 @@ import type { OutgoingRule } from './types'
 
 const RULE: OutgoingRule = { to: 'n2', cut: false, latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax: null }
 
-beforeEach(() => { vi.useFakeTimers() })
-afterEach(() => { vi.useRealTimers() })
+beforeEach(() => {
+  vi.useFakeTimers()
+})
+afterEach(() => {
+  vi.useRealTimers()
+})
 
 /** A shaper whose frames are noted with the time at which they left. */
 function shaper(random: () => number = () => 0.5) {
   const left: string[] = []
   const shape = new Shaper({ nowMs: () => performance.now(), random, heldBytesMax: 1000 })
   const began = performance.now()
-  const pass = (name: string, bytes = 100): boolean => shape.pass(bytes, () => { left.push(`${name}@${performance.now() - began}`) })
+  const pass = (name: string, bytes = 100): boolean =>
+    shape.pass(bytes, () => {
+      left.push(`${name}@${performance.now() - began}`)
+    })
   return { shape, pass, left }
 }
 

@@ -1,4 +1,6 @@
-/** What a link rule does to the frames on their way out. Order is kept, as TCP keeps it: a late frame holds up the next. */
+/**
+ * What a link rule does to the frames on their way out. Order is kept, as TCP keeps it: a late frame holds up the next.
+ */
 import type { OutgoingRule } from './types'
 
 interface Held {
@@ -80,7 +82,12 @@ export class Shaper {
   private arm(): void {
     const first = this.held[0]
     if (this.timer !== null || first === undefined) return
-    this.timer = setTimeout(() => { this.letGo() }, Math.max(0, first.dueMs - this.options.nowMs()))
+    this.timer = setTimeout(
+      () => {
+        this.letGo()
+      },
+      Math.max(0, first.dueMs - this.options.nowMs()),
+    )
   }
 
   private letGo(): void {

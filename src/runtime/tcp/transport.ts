@@ -24,20 +24,35 @@ export class TcpTransport implements Transport {
   constructor(options: TcpOptions) {
     this.options = options
     this.clients = new Clients(options.log)
-    const markDirty = (outbox: Outbox): void => { this.dirtied(outbox) }
+    const markDirty = (outbox: Outbox): void => {
+      this.dirtied(outbox)
+    }
     this.linkHost = {
-      ...options, markDirty, heard: (peerId) => { this.links.get(peerId)?.heardFrom() },
+      ...options,
+      markDirty,
+      heard: (peerId) => {
+        this.links.get(peerId)?.heardFrom()
+      },
       // While the peer's own connection stands, it lives, or its last frames are still to be read.
-      portClosed: (peerId) => { if (!this.peers.has(peerId)) options.onGone?.(peerId) },
+      portClosed: (peerId) => {
+        if (!this.peers.has(peerId)) options.onGone?.(peerId)
+      },
     }
     this.setMembers(options.members)
     const inbound: InboundHost = {
       ...options,
-      linkTo: (peerId) => this.links.get(peerId), markDirty, clients: this.clients, peers: this.peers,
+      linkTo: (peerId) => this.links.get(peerId),
+      markDirty,
+      clients: this.clients,
+      peers: this.peers,
     }
     const { credentials, protocol, log } = options
     this.entrance = new Entrance({
-      credentials, protocol, log, refusalOf: (hello) => refusalOf(hello, inbound), admit: (hello, socket) => admit(hello, socket, inbound),
+      credentials,
+      protocol,
+      log,
+      refusalOf: (hello) => refusalOf(hello, inbound),
+      admit: (hello, socket) => admit(hello, socket, inbound),
     })
   }
 
@@ -54,7 +69,12 @@ export class TcpTransport implements Transport {
   /** Resting members measure their round trips less often. */
   setResting(isResting: boolean): void {
     if (this.probeTimer) clearInterval(this.probeTimer)
-    this.probeTimer = setInterval(() => { for (const link of this.links.values()) link.probe() }, isResting ? TCP_LIMITS.restingProbeIntervalMs : TCP_LIMITS.probeIntervalMs)
+    this.probeTimer = setInterval(
+      () => {
+        for (const link of this.links.values()) link.probe()
+      },
+      isResting ? TCP_LIMITS.restingProbeIntervalMs : TCP_LIMITS.probeIntervalMs,
+    )
   }
 
   get hasRules(): boolean {
@@ -72,10 +92,14 @@ export class TcpTransport implements Transport {
 
   /** The same links for the frames of one group. `send` is that of group 0. */
   of(group: number): Transport {
-    return group === 0 ? this : {
-      send: (to, frame) => { this.links.get(to)?.send(HEAD_GROUP, new ByteWriter().varint(group).raw(frame).bytes) },
-      statistics: () => this.statistics(),
-    }
+    return group === 0
+      ? this
+      : {
+          send: (to, frame) => {
+            this.links.get(to)?.send(HEAD_GROUP, new ByteWriter().varint(group).raw(frame).bytes)
+          },
+          statistics: () => this.statistics(),
+        }
   }
 
   /** Sends a frame of one of many busy groups. They take turns on the link, and each keeps its order. */
@@ -83,14 +107,21 @@ export class TcpTransport implements Transport {
     this.links.get(to)?.lanes.send(group, frame)
   }
 
-  /** Sends a frame that members of earlier versions ignore. A frame of `of` would make them hang up, or raise an alarm. */
+  /**
+   * Sends a frame that members of earlier versions ignore. A frame of `of` would make them hang up, or raise an alarm.
+   */
   sendOptional(to: string, group: number, frame: Uint8Array): void {
     this.links.get(to)?.send(HEAD_PING, new ByteWriter().varint(CARRYING_PROBE).varint(group).raw(frame).bytes)
   }
 
-  /** Whom to dial and to let in from now on. A link whose peer is where it was is left alone; one that is not wanted any more is closed. */
+  /**
+   * Whom to dial and to let in from now on. A link whose peer is where it was is left alone; one that is not wanted any
+   * more is closed.
+   */
   setMembers(members: readonly TcpMember[]): void {
-    const wanted = new Map(members.filter(({ nodeId }) => nodeId !== this.options.credentials.name).map((member) => [member.nodeId, member]))
+    const wanted = new Map(
+      members.filter(({ nodeId }) => nodeId !== this.options.credentials.name).map((member) => [member.nodeId, member]),
+    )
     for (const [peerId, link] of this.links) {
       const member = wanted.get(peerId)
       if (member?.host === link.peer.host && member.port === link.peer.port) continue

@@ -49,9 +49,13 @@ export interface TcpOptions {
   /** A float in [0, 1): jitter and loss. */
   readonly random: () => number
   readonly log: Log
-  /** A frame from a peer, for one of the groups. Views of it may be kept. `isOptional`: it was sent by `sendOptional`. */
+  /**
+   * A frame from a peer, for one of the groups. Views of it may be kept. `isOptional`: it was sent by `sendOptional`.
+   */
   readonly onFrame: (from: string, frame: Uint8Array, group: number, isOptional: boolean) => void
-  /** A peer's connections have ended and a new one is refused: its process is probably gone. Called for each refusal. */
+  /**
+   * A peer's connections have ended and a new one is refused: its process is probably gone. Called for each refusal.
+   */
   readonly onGone?: (peerId: string) => void
   readonly onClient: (connection: ClientConnection) => ClientHandlers
 }

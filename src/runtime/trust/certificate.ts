@@ -1,14 +1,29 @@
 /**
- * Writes X.509 certificates (RFC 5280) over the platform's signatures: what TLS needs to know of a member or a client, and nothing else. Keys are
- * of P-256, which every TLS library takes, Electron's included.
+ * Writes X.509 certificates (RFC 5280) over the platform's signatures: what TLS needs to know of a member or a client,
+ * and nothing else. Keys are of P-256, which every TLS library takes, Electron's included.
  */
 import { generateKeyPairSync, randomBytes, sign, type KeyObject } from 'node:crypto'
 
 const OID_COMMON_NAME = Buffer.from('550403', 'hex')
 const OID_BASIC_CONSTRAINTS = Buffer.from('551d13', 'hex')
 const OID_ECDSA_WITH_SHA256 = Buffer.from('2a8648ce3d040302', 'hex')
-const TAG = { boolean: 0x01, integer: 0x02, bits: 0x03, octets: 0x04, oid: 0x06, utf8: 0x0c, utcTime: 0x17, time: 0x18, sequence: 0x30, set: 0x31, version: 0xa0, extensions: 0xa3 } as const
-/** Valid always: a clock that is wrong, or a year without use, locks nobody out. The end is RFC 5280's word for "none". */
+const TAG = {
+  boolean: 0x01,
+  integer: 0x02,
+  bits: 0x03,
+  octets: 0x04,
+  oid: 0x06,
+  utf8: 0x0c,
+  utcTime: 0x17,
+  time: 0x18,
+  sequence: 0x30,
+  set: 0x31,
+  version: 0xa0,
+  extensions: 0xa3,
+} as const
+/**
+ * Valid always: a clock that is wrong, or a year without use, locks nobody out. The end is RFC 5280's word for "none".
+ */
 const VALID_FROM = '700101000000Z'
 const VALID_TO = '99991231235959Z'
 const SERIAL_BYTES = 16
@@ -22,7 +37,8 @@ function der(tag: number, ...content: readonly Uint8Array[]): Buffer {
 }
 
 const text = (tag: number, value: string): Buffer => der(tag, Buffer.from(value, 'latin1'))
-const nameOf = (commonName: string): Buffer => der(TAG.sequence, der(TAG.set, der(TAG.sequence, der(TAG.oid, OID_COMMON_NAME), text(TAG.utf8, commonName))))
+const nameOf = (commonName: string): Buffer =>
+  der(TAG.sequence, der(TAG.set, der(TAG.sequence, der(TAG.oid, OID_COMMON_NAME), text(TAG.utf8, commonName))))
 const ALGORITHM = der(TAG.sequence, der(TAG.oid, OID_ECDSA_WITH_SHA256))
 const bits = (content: Uint8Array): Buffer => der(TAG.bits, Uint8Array.of(0), content)
 
@@ -50,10 +66,22 @@ export function issueCertificate({ subject, issuer, publicKey, issuerKey, isAuth
     der(TAG.sequence, text(TAG.utcTime, VALID_FROM), text(TAG.time, VALID_TO)),
     nameOf(subject),
     publicKey.export({ type: 'spki', format: 'der' }),
-    der(TAG.extensions, der(TAG.sequence, der(TAG.sequence, der(TAG.oid, OID_BASIC_CONSTRAINTS), der(TAG.boolean, Uint8Array.of(0xff)), der(TAG.octets, constraints)))),
+    der(
+      TAG.extensions,
+      der(
+        TAG.sequence,
+        der(
+          TAG.sequence,
+          der(TAG.oid, OID_BASIC_CONSTRAINTS),
+          der(TAG.boolean, Uint8Array.of(0xff)),
+          der(TAG.octets, constraints),
+        ),
+      ),
+    ),
   )
   const whole = der(TAG.sequence, body, ALGORITHM, bits(sign('sha256', body, issuerKey)))
   return `-----BEGIN CERTIFICATE-----\n${whole.toString('base64').replaceAll(/.{64}/g, '$&\n').trimEnd()}\n-----END CERTIFICATE-----\n`
 }
 
-export const newKeyPair = (): { readonly publicKey: KeyObject; readonly privateKey: KeyObject } => generateKeyPairSync('ec', { namedCurve: 'P-256' })
+export const newKeyPair = (): { readonly publicKey: KeyObject; readonly privateKey: KeyObject } =>
+  generateKeyPairSync('ec', { namedCurve: 'P-256' })

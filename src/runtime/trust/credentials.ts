@@ -1,10 +1,19 @@
 /**
- * Who a member or a client is, and how it proves it: a certificate of its cluster's own authority, and the private key that belongs to it.
+ * Who a member or a client is, and how it proves it: a certificate of its cluster's own authority, and the private key
+ * that belongs to it.
  *
- * A TLS server shows its certificate to everyone who connects. So a certificate holds no name, only the hash of a name under a random salt; the
- * name and the salt are told inside the connection, to who has proved to belong to the cluster, and have to give that hash.
+ * A TLS server shows its certificate to everyone who connects. So a certificate holds no name, only the hash of a name
+ * under a random salt; the name and the salt are told inside the connection, to who has proved to belong to the
+ * cluster, and have to give that hash.
  */
-import { createHash, createPrivateKey, createPublicKey, randomBytes, X509Certificate, type KeyObject } from 'node:crypto'
+import {
+  createHash,
+  createPrivateKey,
+  createPublicKey,
+  randomBytes,
+  X509Certificate,
+  type KeyObject,
+} from 'node:crypto'
 import fs from 'node:fs'
 import path from 'node:path'
 import tls from 'node:tls'
@@ -45,11 +54,15 @@ const SUBJECT = /^CN=([0-9a-f]{64})$/
 
 /** What a certificate says of its holder. */
 const subjectFor = ({ kind, name, salt }: Pick<CredentialsFile, 'kind' | 'name' | 'salt'>): string =>
-  createHash('sha256').update(JSON.stringify([kind, name, salt])).digest('hex')
+  createHash('sha256')
+    .update(JSON.stringify([kind, name, salt]))
+    .digest('hex')
 
 /** The certificate was made for this kind of holder under this name. */
-export const isHolder = (certificate: X509Certificate, holder: Pick<CredentialsFile, 'kind' | 'name' | 'salt'>): boolean =>
-  SUBJECT.exec(certificate.subject)?.[1] === subjectFor(holder)
+export const isHolder = (
+  certificate: X509Certificate,
+  holder: Pick<CredentialsFile, 'kind' | 'name' | 'salt'>,
+): boolean => SUBJECT.exec(certificate.subject)?.[1] === subjectFor(holder)
 
 /** Signs the certificates of one cluster. */
 export interface Authority {
@@ -79,7 +92,13 @@ export function readAuthority(content: string): Authority | null {
     if (!own.checkPrivateKey(issuerKey)) return null
     const file = (holder: Holder, publicKey: KeyObject, key: Pick<CredentialsFile, 'privateKey'>): string => {
       const salted = { ...holder, salt: randomBytes(SALT_BYTES).toString('hex') }
-      const certificate = issueCertificate({ subject: subjectFor(salted), issuer: own.subject.replace('CN=', ''), publicKey, issuerKey, isAuthority: false })
+      const certificate = issueCertificate({
+        subject: subjectFor(salted),
+        issuer: own.subject.replace('CN=', ''),
+        publicKey,
+        issuerKey,
+        isAuthority: false,
+      })
       const content: CredentialsFile = { version: 1, ...salted, ...key, certificate, authority: own.toString() }
       return `${JSON.stringify(content, null, 2)}\n`
     }
@@ -88,11 +107,18 @@ export function readAuthority(content: string): Authority | null {
         const { publicKey, privateKey } = newKeyPair()
         return file(holder, publicKey, { privateKey: pem(privateKey) })
       },
-      certify: (holder, publicKey) => file(holder, createPublicKey({ key: Buffer.from(publicKey, 'base64'), type: 'spki', format: 'der' }), {}),
+      certify: (holder, publicKey) =>
+        file(holder, createPublicKey({ key: Buffer.from(publicKey, 'base64'), type: 'spki', format: 'der' }), {}),
       hasCertified: (content, { clusterId, kind, name }, publicKey) => {
         const found = certificateIn(content)
-        return found !== null && found.clusterId === clusterId && found.kind === kind && found.name === name && found.certificate.verify(own.publicKey) &&
+        return (
+          found !== null &&
+          found.clusterId === clusterId &&
+          found.kind === kind &&
+          found.name === name &&
+          found.certificate.verify(own.publicKey) &&
           found.certificate.publicKey.export({ type: 'spki', format: 'der' }).toString('base64') === publicKey
+        )
       },
       hasIssued: ({ certificate }) => certificate.verify(own.publicKey),
     }
@@ -107,9 +133,16 @@ const pem = (key: KeyObject): string => key.export({ type: 'pkcs8', format: 'pem
 export function readCredentials(file: string): Result<Credentials, 'bad-key'> {
   try {
     if (fs.statSync(file).size > FILE_BYTES_MAX) return fail('bad-key', 'its credentials file is too large.')
-    return parseCredentials(fs.readFileSync(file, 'utf8'), () => fs.readFileSync(path.join(path.dirname(file), KEY_FILE), 'utf8'))
+    return parseCredentials(fs.readFileSync(file, 'utf8'), () =>
+      fs.readFileSync(path.join(path.dirname(file), KEY_FILE), 'utf8'),
+    )
   } catch (error) {
-    return fail('bad-key', (error as NodeJS.ErrnoException).code === 'ENOENT' ? 'its credentials file is missing.' : 'its credentials file cannot be read.')
+    return fail(
+      'bad-key',
+      (error as NodeJS.ErrnoException).code === 'ENOENT'
+        ? 'its credentials file is missing.'
+        : 'its credentials file cannot be read.',
+    )
   }
 }
 
@@ -148,7 +181,12 @@ export function parseCredentials(content: string, besideIt?: () => string): Resu
     const key = held ?? besideIt?.() ?? ''
     const privateKey = createPrivateKey(key)
     if (!certificate.checkPrivateKey(privateKey)) return fail('bad-key', 'its key does not belong to its certificate.')
-    const context = tls.createSecureContext({ key, cert: certificate.toString(), ca: authority.toString(), minVersion: 'TLSv1.3' })
+    const context = tls.createSecureContext({
+      key,
+      cert: certificate.toString(),
+      ca: authority.toString(),
+      minVersion: 'TLSv1.3',
+    })
     return ok({ ...holder, privateKey, certificate, authorityKey: authority.publicKey, context })
   } catch {
     return fail('bad-key', 'its key is missing or cannot be used.')

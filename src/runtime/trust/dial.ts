@@ -1,6 +1,6 @@
 /**
- * A connection to one member, used once both ends have proved who they are. It goes over the member's local socket where there is one, over TLS
- * otherwise.
+ * A connection to one member, used once both ends have proved who they are. It goes over the member's local socket
+ * where there is one, over TLS otherwise.
  */
 import type { X509Certificate } from 'node:crypto'
 import net from 'node:net'
@@ -14,8 +14,16 @@ import { DiallerProof } from './proof'
 
 export interface DialOptions {
   readonly credentials: Credentials
-  readonly member: { readonly nodeId: string; readonly host: string; readonly port: number; readonly tunnel?: () => Promise<Duplex | null> }
-  /** The consensus protocol that this end speaks or believes in; empty where a client takes any whose leader answers for all. */
+  readonly member: {
+    readonly nodeId: string
+    readonly host: string
+    readonly port: number
+    readonly tunnel?: () => Promise<Duplex | null>
+  }
+  /**
+   * The consensus protocol that this end speaks or believes in; empty where a client takes any whose leader answers for
+   * all.
+   */
   readonly protocol: string
   readonly timeoutMs: number
   /** Largest frame taken from the member, in bytes. */
@@ -57,7 +65,9 @@ class Dial implements Dialled {
     const local = tunnel === undefined ? localSocketOf({ clusterId, ...options.member }) : null
     this.#socket = local !== null ? this.#local(local) : tunnel === undefined ? this.#secure() : new net.Socket()
     if (tunnel !== undefined) void this.#through(tunnel)
-    this.#patience = setTimeout(() => { this.end('no answer to the greeting') }, options.timeoutMs)
+    this.#patience = setTimeout(() => {
+      this.end('no answer to the greeting')
+    }, options.timeoutMs)
   }
 
   end(reason: string, refusal = false): void {
@@ -71,7 +81,9 @@ class Dial implements Dialled {
   #local(path: string): net.Socket {
     const socket = net.connect({ path })
     const proof = new DiallerProof(this.#options.credentials)
-    const elsewhere = (): void => { if (!this.#isOver) this.#socket = this.#secure() }
+    const elsewhere = (): void => {
+      if (!this.#isOver) this.#socket = this.#secure()
+    }
     socket.once('error', elsewhere)
     socket.once('connect', () => {
       socket.off('error', elsewhere)
@@ -90,10 +102,18 @@ class Dial implements Dialled {
   }
 
   #secure(stream?: Duplex): net.Socket {
-    const { credentials, member: { host, port } } = this.#options
+    const {
+      credentials,
+      member: { host, port },
+    } = this.#options
     // Who it is, is asked of its certificate and its welcome: it may have any address.
     // Left out, `rejectUnauthorized` would follow the environment.
-    const socket = tls.connect({ ...(stream === undefined ? { host, port } : { socket: stream }), secureContext: credentials.context, rejectUnauthorized: true, checkServerIdentity: () => undefined })
+    const socket = tls.connect({
+      ...(stream === undefined ? { host, port } : { socket: stream }),
+      secureContext: credentials.context,
+      rejectUnauthorized: true,
+      checkServerIdentity: () => undefined,
+    })
     socket.setNoDelay(true)
     this.#listen(socket)
     socket.once('secureConnect', () => {
@@ -107,7 +127,12 @@ class Dial implements Dialled {
     let reason = 'the connection was closed'
     let refusal = false
     socket.on('data', (chunk) => {
-      if (!this.#reader.push(chunk, (frame) => { if (!this.#isOver) this.#receive(socket, frame) })) this.end('a frame over the limit')
+      if (
+        !this.#reader.push(chunk, (frame) => {
+          if (!this.#isOver) this.#receive(socket, frame)
+        })
+      )
+        this.end('a frame over the limit')
     })
     socket.on('error', (error: NodeJS.ErrnoException) => {
       // What the system says of a connection has a code like ECONNRESET. All else is what TLS says of the other end.
@@ -115,12 +140,22 @@ class Dial implements Dialled {
       reason = refusal ? NO_MEMBER : error.message
       this.isPortClosed = error.code === 'ECONNREFUSED'
     })
-    socket.on('close', () => { this.end(reason, refusal) })
+    socket.on('close', () => {
+      this.end(reason, refusal)
+    })
   }
 
   #greet(socket: net.Socket): void {
-    const { credentials: { kind, clusterId, name, salt }, member, protocol } = this.#options
-    socket.write(framed([encodeHello({ kind, version: PROTOCOL_VERSION, clusterId, from: name, to: member.nodeId, protocol, salt })]))
+    const {
+      credentials: { kind, clusterId, name, salt },
+      member,
+      protocol,
+    } = this.#options
+    socket.write(
+      framed([
+        encodeHello({ kind, version: PROTOCOL_VERSION, clusterId, from: name, to: member.nodeId, protocol, salt }),
+      ]),
+    )
   }
 
   #receive(socket: net.Socket, frame: Uint8Array): void {
@@ -131,7 +166,10 @@ class Dial implements Dialled {
 
   #prove(socket: net.Socket, frame: Uint8Array): void {
     const proven = this.#proof?.receive(frame) ?? null
-    if (proven === null) { this.end(NO_MEMBER, true); return }
+    if (proven === null) {
+      this.end(NO_MEMBER, true)
+      return
+    }
     this.#certificate = proven.certificate
     socket.write(framed([proven.answer]))
     this.#greet(socket)
@@ -140,10 +178,20 @@ class Dial implements Dialled {
   #welcomed(socket: net.Socket, frame: Uint8Array, certificate: X509Certificate): void {
     const { member, frameBytesMax, onWelcome } = this.#options
     const welcome = decodeWelcome(frame)
-    if (welcome === undefined) { this.end('what answers there is no node of this version', true); return }
-    const isMember = welcome.nodeId === member.nodeId && isHolder(certificate, { kind: 'peer', name: welcome.nodeId, salt: welcome.salt })
+    if (welcome === undefined) {
+      this.end('what answers there is no node of this version', true)
+      return
+    }
+    const isMember =
+      welcome.nodeId === member.nodeId &&
+      isHolder(certificate, { kind: 'peer', name: welcome.nodeId, salt: welcome.salt })
     if (welcome.refusal !== null || !isMember) {
-      this.end(welcome.refusal === null ? `what answers there is not ${member.nodeId}` : `the node refused: ${refusalText(welcome)}`, true)
+      this.end(
+        welcome.refusal === null
+          ? `what answers there is not ${member.nodeId}`
+          : `the node refused: ${refusalText(welcome)}`,
+        true,
+      )
       return
     }
     clearTimeout(this.#patience)

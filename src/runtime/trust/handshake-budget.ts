@@ -5,7 +5,10 @@ interface Account {
   atMs: number
 }
 
-/** How many TLS handshakes each address may still begin: whoever floods a member takes little of its time, and nothing of other addresses. */
+/**
+ * How many TLS handshakes each address may still begin: whoever floods a member takes little of its time, and nothing
+ * of other addresses.
+ */
 export class HandshakeBudget {
   readonly #nowMs: () => number
   readonly #accounts = new Map<string, Account>()

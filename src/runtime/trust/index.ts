@@ -1,5 +1,13 @@
 export { dialMember, type Dialled } from './dial'
 export { Entrance, type Admitted } from './entrance'
-export { KEY_FILE, newAuthority, parseCredentials, readAuthority, readCredentials, type Authority, type Credentials } from './credentials'
+export {
+  KEY_FILE,
+  newAuthority,
+  parseCredentials,
+  readAuthority,
+  readCredentials,
+  type Authority,
+  type Credentials,
+} from './credentials'
 export { TRUST_LIMITS } from './limits'
 export { localSocketOf } from './local-socket'

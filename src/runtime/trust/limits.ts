@@ -5,7 +5,10 @@ export const TRUST_LIMITS = {
   proofTimeoutMs: 3_000,
   /** Connections without proof. One more, and the oldest is closed: whoever can prove it does so at once. */
   unprovenMax: 64,
-  /** TLS handshakes that one address may begin, each second and at once. Each takes about half a millisecond of this process. */
+  /**
+   * TLS handshakes that one address may begin, each second and at once. Each takes about half a millisecond of this
+   * process.
+   */
   handshakesPerSecond: 100,
   handshakesAtOnce: 200,
   addressesMax: 1_024,

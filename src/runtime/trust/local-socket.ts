@@ -1,6 +1,7 @@
 /**
- * Where a member listens for those of its own machine and user: a socket in a folder that only its owner can enter. It saves the cost of
- * encryption. Where there is none (Windows, another temporary folder), TLS over the member's port does the same.
+ * Where a member listens for those of its own machine and user: a socket in a folder that only its owner can enter. It
+ * saves the cost of encryption. Where there is none (Windows, another temporary folder), TLS over the member's port
+ * does the same.
  */
 import { createHash } from 'node:crypto'
 import fs from 'node:fs'
@@ -23,12 +24,18 @@ export function localSocketOf({ clusterId, nodeId, host, port }: LocalMember): s
   if (!/^127\.|^::1$|^localhost$/.test(host)) return null
   const directory = ownDirectory()
   if (directory === null) return null
-  const name = createHash('sha256').update(JSON.stringify([clusterId, nodeId, host, port])).digest('hex').slice(0, NAME_LENGTH)
+  const name = createHash('sha256')
+    .update(JSON.stringify([clusterId, nodeId, host, port]))
+    .digest('hex')
+    .slice(0, NAME_LENGTH)
   const file = path.join(directory, name)
   return Buffer.byteLength(file) > PATH_BYTES_MAX ? null : file
 }
 
-/** Made where it is missing. Null where it is somebody else's, or others may enter: what they put there is not to be trusted. */
+/**
+ * Made where it is missing. Null where it is somebody else's, or others may enter: what they put there is not to be
+ * trusted.
+ */
 function ownDirectory(): string | null {
   const uid = process.getuid?.()
   if (uid === undefined) return null

@@ -1,12 +1,13 @@
 /**
- * Proof of identity where nobody else can listen or write: on a local socket that only its owner can open. Each end signs what both have said
- * so far with the key of its certificate; what follows is neither signed nor encrypted.
+ * Proof of identity where nobody else can listen or write: on a local socket that only its owner can open. Each end
+ * signs what both have said so far with the key of its certificate; what follows is neither signed nor encrypted.
  *
  *     dialler: nonce
  *     server:  nonce | certificate | signature over both nonces and this certificate
  *     dialler: certificate | signature over all that, and this certificate
  *
- * The certificate that a dialler was shown is part of what it signs: a member cannot pass the signature on to another one and speak for the dialler.
+ * The certificate that a dialler was shown is part of what it signs: a member cannot pass the signature on to another
+ * one and speak for the dialler.
  */
 import { createHash, randomBytes, sign, verify, X509Certificate } from 'node:crypto'
 import { ByteReader, ByteWriter } from '../../core/base'
@@ -32,13 +33,20 @@ function proofOf(credentials: Credentials, end: keyof typeof ENDS, said: Said, n
 }
 
 /** The certificate, where its authority is ours and its key signed what was said; null otherwise. */
-function proven(credentials: Credentials, end: keyof typeof ENDS, said: Said, reader: ByteReader): X509Certificate | null {
+function proven(
+  credentials: Credentials,
+  end: keyof typeof ENDS,
+  said: Said,
+  reader: ByteReader,
+): X509Certificate | null {
   const raw = reader.sized()
   const signature = reader.sized()
   if (!reader.finished) return null
   try {
     const certificate = new X509Certificate(raw)
-    const isOurs = certificate.verify(credentials.authorityKey) && verify('sha256', digest(end, [...said, raw]), certificate.publicKey, signature)
+    const isOurs =
+      certificate.verify(credentials.authorityKey) &&
+      verify('sha256', digest(end, [...said, raw]), certificate.publicKey, signature)
     return isOurs ? certificate : null
   } catch {
     return null
@@ -82,6 +90,11 @@ export class DiallerProof {
     const reader = new ByteReader(frame)
     const nonce = Uint8Array.from(reader.raw(NONCE_BYTES))
     const certificate = proven(this.#credentials, 'server', [this.nonce, nonce], reader)
-    return certificate && { certificate, answer: proofOf(this.#credentials, 'dialler', [this.nonce, nonce, certificate.raw], new Uint8Array(0)) }
+    return (
+      certificate && {
+        certificate,
+        answer: proofOf(this.#credentials, 'dialler', [this.nonce, nonce, certificate.raw], new Uint8Array(0)),
+      }
+    )
   }
 }

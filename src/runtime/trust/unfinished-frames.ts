@@ -26,7 +26,9 @@ export class UnfinishedFrames {
     this.#held.delete(socket)
     this.#bytes += (frame?.length ?? 0) - (before?.length ?? 0)
     if (frame !== null) this.#held.set(socket, { frame, sinceMs: this.#nowMs() })
-    this.#timer ??= setInterval(() => { this.#endLate() }, TRUST_LIMITS.sweepIntervalMs).unref()
+    this.#timer ??= setInterval(() => {
+      this.#endLate()
+    }, TRUST_LIMITS.sweepIntervalMs).unref()
     for (const [oldest] of this.#held) {
       if (this.#bytes <= TRUST_LIMITS.unfinishedBytesMax) return
       this.#end(oldest)

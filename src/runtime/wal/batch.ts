@@ -50,7 +50,10 @@ export class Batch {
   read(offset: number): LogRecord {
     const at = offset - this.start
     const from = at + RECORD_HEADER_BYTES
-    return { type: present(this.memory[at + 14], 'the record lies in the batch'), payload: this.memory.slice(from, from + lengthAt(this.memory, at)) }
+    return {
+      type: present(this.memory[at + 14], 'the record lies in the batch'),
+      payload: this.memory.slice(from, from + lengthAt(this.memory, at)),
+    }
   }
 
   private place(type: number, flags: number, payload: Uint8Array | undefined): number {

@@ -21,15 +21,20 @@ export function storageFailure(error: unknown, doing: string): Failure<'no-space
   }
 }
 
-export const corrupt = (where: string, what: string): Result<never, 'corrupt'> => fail(
-  'corrupt', `The log is damaged: ${what} (${where}).`,
-  'Acknowledged writes may be missing on this member. Refill it from the others (`quorate cluster member refill`), which removes its folder: copy that first if you want to look into it.',
-)
+export const corrupt = (where: string, what: string): Result<never, 'corrupt'> =>
+  fail(
+    'corrupt',
+    `The log is damaged: ${what} (${where}).`,
+    'Acknowledged writes may be missing on this member. Refill it from the others (`quorate cluster member refill`), which removes its folder: copy that first if you want to look into it.',
+  )
 
 /** `marks` is the folder of the marks that show it. */
-export const olderCopy = (message: string, marks: string): Result<never, 'corrupt'> => fail(
-  'corrupt', message, `Put the newest folder back, or refill the member. To start this copy and risk acknowledged writes, remove ${marks}.`,
-)
+export const olderCopy = (message: string, marks: string): Result<never, 'corrupt'> =>
+  fail(
+    'corrupt',
+    message,
+    `Put the newest folder back, or refill the member. To start this copy and risk acknowledged writes, remove ${marks}.`,
+  )
 
 export function errorCode(error: unknown): string {
   if (error instanceof Error && 'code' in error && typeof error.code === 'string') return error.code

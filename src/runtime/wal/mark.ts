@@ -1,12 +1,14 @@
 /**
- * How far the log is durable, written down outside of the log. A log that ends before its mark has lost what was acknowledged; without the
- * mark, a log that was cut short and a last flush that was torn would look the same (ADR 12).
+ * How far the log is durable, written down outside of the log. A log that ends before its mark has lost what was
+ * acknowledged; without the mark, a log that was cut short and a last flush that was torn would look the same (ADR 12).
  *
- * The file `mark` has two slots, each in a page of its own: log id (8 bytes) | location (f64) | crc32. The greater valid location counts.
- * `advance` only copies into the page cache, which survives the end of the process. The file is flushed beside the log's work, about once
- * a second while there is change; meanwhile the other slot takes the changes, so no page changes on its way to the disk.
+ * The file `mark` has two slots, each in a page of its own: log id (8 bytes) | location (f64) | crc32. The greater
+ * valid location counts. `advance` only copies into the page cache, which survives the end of the process. The file is
+ * flushed beside the log's work, about once a second while there is change; meanwhile the other slot takes the changes,
+ * so no page changes on its way to the disk.
  *
- * An older copy of the whole folder brings its own mark along. So a log may have one more slot outside its folder, which the system flushes when it likes.
+ * An older copy of the whole folder brings its own mark along. So a log may have one more slot outside its folder,
+ * which the system flushes when it likes.
  */
 import { ok, toHex, type Result } from '../../core/base'
 import type { Disk, DiskFile, RecordLocation } from '../ports'
@@ -45,7 +47,10 @@ function locationIn(disk: Disk, file: Uint8Array, slot: Slot, log: LogId): Recor
 
 export const isMarked = (disk: Disk): boolean => disk.list().includes(FILE)
 
-/** Where the log was durable up to, at least. Without a readable mark nobody can tell whether the end of the log is there: that is damage. */
+/**
+ * Where the log was durable up to, at least. Without a readable mark nobody can tell whether the end of the log is
+ * there: that is damage.
+ */
 export function readMark(disk: Disk, log: LogId): Result<RecordLocation, 'corrupt'> {
   const bytes = disk.read(FILE) ?? NOTHING
   const location = Math.max(...SLOTS.map((slot) => locationIn(disk, bytes, slot, log)))
@@ -64,11 +69,21 @@ export function clearOutside({ file }: OutsideMark): void {
   file.flush()
 }
 
-/** A mark that is missing or damaged proves nothing. A mark of another log is of a later log: the member was refilled since. */
-export function checkOutside(disk: Disk, { place, file }: OutsideMark, log: LogId, end: RecordLocation): Result<undefined, 'corrupt'> {
+/**
+ * A mark that is missing or damaged proves nothing. A mark of another log is of a later log: the member was refilled
+ * since.
+ */
+export function checkOutside(
+  disk: Disk,
+  { place, file }: OutsideMark,
+  log: LogId,
+  end: RecordLocation,
+): Result<undefined, 'corrupt'> {
   const slot = file.read(0, SLOT_BYTES)
   const marked = toHex(slot.subarray(0, 8))
-  return locationIn(disk, slot, 0, marked) <= (marked === log ? end : 0) ? ok() : olderCopy(`Its folder is an older copy: the log had come further (${disk.place}).`, place)
+  return locationIn(disk, slot, 0, marked) <= (marked === log ? end : 0)
+    ? ok()
+    : olderCopy(`Its folder is an older copy: the log had come further (${disk.place}).`, place)
 }
 
 /** Durable, whole, under its name when it returns. */
@@ -106,7 +121,9 @@ export class Mark {
     this.outside?.write(bytes, 0)
     if (this.isFlushDue) return
     this.isFlushDue = true
-    this.disk.later(WAL_LIMITS.markFlushEveryMs, () => { if (this.closing === null) this.flush() })
+    this.disk.later(WAL_LIMITS.markFlushEveryMs, () => {
+      if (this.closing === null) this.flush()
+    })
   }
 
   /** A refusal is no failure of the log: the mark on the disk stays older, and the next flush writes a newer one. */

@@ -7,7 +7,15 @@ import { WAL_LIMITS } from './limits'
 import { checkOutside, clearOutside, createMark, isMarked, Mark, type OutsideMark } from './mark'
 import { ORIGIN_FILE, originBytes } from './origin'
 import { readRecords, recover, type Recovered } from './recover'
-import { listSegments, locationOf, SEGMENT_HEADER_BYTES, segmentHeader, segmentName, type LogId, type Segments } from './segment'
+import {
+  listSegments,
+  locationOf,
+  SEGMENT_HEADER_BYTES,
+  segmentHeader,
+  segmentName,
+  type LogId,
+  type Segments,
+} from './segment'
 import { Wal } from './wal'
 
 export interface OpenOptions {
@@ -37,7 +45,10 @@ export interface OpenedWal {
 
 export function openLog(disk: Disk, options: OpenOptions): Result<OpenedWal, OpenFailureCode> {
   const segmentBytes = options.segmentBytes ?? WAL_LIMITS.segmentBytesDefault
-  assert(segmentBytes >= WAL_LIMITS.segmentBytesMin && segmentBytes <= WAL_LIMITS.segmentBytesMax, 'segmentBytes is within its limits')
+  assert(
+    segmentBytes >= WAL_LIMITS.segmentBytesMin && segmentBytes <= WAL_LIMITS.segmentBytesMax,
+    'segmentBytes is within its limits',
+  )
   assert(segmentBytes % 8 === 0, 'segmentBytes is a multiple of 8')
   try {
     const owned = claim(disk, options)
@@ -45,10 +56,18 @@ export function openLog(disk: Disk, options: OpenOptions): Result<OpenedWal, Ope
     const recovered = recover(disk, owned.value, options.onProgress)
     if (!recovered.ok) return recovered
     const { records, torn, tail } = recovered.value
-    const newest = options.outside && owned.value !== undefined && tail ? checkOutside(disk, options.outside, owned.value, locationOf(tail.segment, tail.offset)) : ok()
+    const newest =
+      options.outside && owned.value !== undefined && tail
+        ? checkOutside(disk, options.outside, owned.value, locationOf(tail.segment, tail.offset))
+        : ok()
     if (!newest.ok) return newest
     const wal = startWal(disk, options, segmentBytes, recovered.value, owned.value)
-    return ok({ wal, recovered: readRecords(disk, recovered.value), recoveredRecords: records, tornBytes: torn === null ? 0 : torn.to - torn.from })
+    return ok({
+      wal,
+      recovered: readRecords(disk, recovered.value),
+      recoveredRecords: records,
+      tornBytes: torn === null ? 0 : torn.to - torn.from,
+    })
   } catch (error) {
     return { ok: false, error: storageFailure(error, 'opening the data folder') }
   }
@@ -74,8 +93,8 @@ function claim(disk: Disk, { identity, hasLived }: OpenOptions): Result<LogId | 
 }
 
 /**
- * Makes durable what was read. The last flush is written again: if it failed before, its pages are in memory only and count as clean, and
- * flushing them would succeed without writing anything. What is torn is overwritten with zeros.
+ * Makes durable what was read. The last flush is written again: if it failed before, its pages are in memory only and
+ * count as clean, and flushing them would succeed without writing anything. What is torn is overwritten with zeros.
  */
 function repair(segments: Segments, { tail, lastFlush, torn }: Recovered): void {
   for (const [sequence, file] of segments) {
@@ -85,7 +104,10 @@ function repair(segments: Segments, { tail, lastFlush, torn }: Recovered): void 
   }
 }
 
-/** Removes segments that were released and were still there when the process ended, after making the origin durable, as in `repair`. */
+/**
+ * Removes segments that were released and were still there when the process ended, after making the origin durable, as
+ * in `repair`.
+ */
 function removeReleased(disk: Disk, { origin, released }: Recovered): void {
   if (released.length > 0) disk.replace(ORIGIN_FILE, originBytes(disk, origin))
   for (const sequence of released) disk.remove(segmentName(sequence))
@@ -103,13 +125,21 @@ function giveId(disk: Disk, { identity, newId, outside }: OpenOptions, segments:
   return newId
 }
 
-function startWal(disk: Disk, options: OpenOptions, segmentBytes: number, recovered: Recovered, known: LogId | undefined): Wal {
-  const first = new Uint8Array(recovered.segments.length === 0 ? options.firstSegmentBytes ?? segmentBytes : 0)
+function startWal(
+  disk: Disk,
+  options: OpenOptions,
+  segmentBytes: number,
+  recovered: Recovered,
+  known: LogId | undefined,
+): Wal {
+  const first = new Uint8Array(recovered.segments.length === 0 ? (options.firstSegmentBytes ?? segmentBytes) : 0)
   if (first.length > 0) {
     first.set(segmentHeader(disk, 1, first.length, options.newId))
     disk.replace(segmentName(1), first)
   }
-  const segments: Segments = new Map((first.length > 0 ? [1] : recovered.segments).map((sequence) => [sequence, disk.open(segmentName(sequence))]))
+  const segments: Segments = new Map(
+    (first.length > 0 ? [1] : recovered.segments).map((sequence) => [sequence, disk.open(segmentName(sequence))]),
+  )
   repair(segments, recovered)
   removeReleased(disk, recovered)
   const tail = recovered.tail ?? { segment: 1, offset: SEGMENT_HEADER_BYTES, nextBatch: 1 }
@@ -117,5 +147,14 @@ function startWal(disk: Disk, options: OpenOptions, segmentBytes: number, recove
   const log = known ?? giveId(disk, options, segments, end)
   const mark = new Mark(disk, log, options.outside?.file)
   mark.advance(end)
-  return new Wal({ disk, log, mark, segments, firstBatches: recovered.firstBatches, tail, segmentBytes, nowMs: options.nowMs })
+  return new Wal({
+    disk,
+    log,
+    mark,
+    segments,
+    firstBatches: recovered.firstBatches,
+    tail,
+    segmentBytes,
+    nowMs: options.nowMs,
+  })
 }

@@ -34,7 +34,11 @@ export const recordBytes = (payloadBytes: number): number =>
 const seedOf = (segment: number, offset: number): number => (Math.imul(segment, 0x9e3779b1) ^ offset) >>> 0
 
 const wordAt = (bytes: Uint8Array, at: number): number =>
-  ((bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24)) >>> 0
+  ((bytes[at] as number) |
+    ((bytes[at + 1] as number) << 8) |
+    ((bytes[at + 2] as number) << 16) |
+    ((bytes[at + 3] as number) << 24)) >>>
+  0
 
 function setWord(bytes: Uint8Array, at: number, value: number): void {
   bytes[at] = value
@@ -57,11 +61,21 @@ export function writeHeader(bytes: Uint8Array, at: number, { length, batch, type
 
 /** Seals the record that lies at `at` in memory and will lie at `offset` of `segment`. */
 export function writeChecksum(crc32: Crc32, bytes: Uint8Array, at: number, segment: number, offset: number): void {
-  setWord(bytes, at, crc32(bytes.subarray(at + 4, at + RECORD_HEADER_BYTES + lengthAt(bytes, at)), seedOf(segment, offset)))
+  setWord(
+    bytes,
+    at,
+    crc32(bytes.subarray(at + 4, at + RECORD_HEADER_BYTES + lengthAt(bytes, at)), seedOf(segment, offset)),
+  )
 }
 
 /** The header at `at`, if a whole and undamaged record lies there; undefined otherwise. */
-export function readRecord(crc32: Crc32, bytes: Uint8Array, at: number, segment: number, offset = at): RecordHeader | undefined {
+export function readRecord(
+  crc32: Crc32,
+  bytes: Uint8Array,
+  at: number,
+  segment: number,
+  offset = at,
+): RecordHeader | undefined {
   if (at + RECORD_HEADER_BYTES > bytes.length) return undefined
   const length = lengthAt(bytes, at)
   const batch = wordAt(bytes, at + 8) + ((bytes[at + 12] as number) | ((bytes[at + 13] as number) << 8)) * TWO_32

@@ -1,9 +1,9 @@
 /**
- * Reads every segment at start. The rule that tells a torn tail from damage: a batch is written only once the one before
- * it is durable. So a bad record may be followed by valid records of its own batch (pages of one write reach the disk in
- * any order), and that batch was never acknowledged; a valid record of a later batch proves that the bad one had been
- * durable, and that is damage. After Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018.
- * The last flush has none after it to prove that it was durable: the mark proves it (mark.ts).
+ * Reads every segment at start. The rule that tells a torn tail from damage: a batch is written only once the one
+ * before it is durable. So a bad record may be followed by valid records of its own batch (pages of one write reach the
+ * disk in any order), and that batch was never acknowledged; a valid record of a later batch proves that the bad one
+ * had been durable, and that is damage. After Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage",
+ * FAST 2018. The last flush has none after it to prove that it was durable: the mark proves it (mark.ts).
  */
 import { assert, ok, present, type Result } from '../../core/base'
 import type { Disk, RecoveredRecord } from '../ports'
@@ -25,7 +25,10 @@ export interface Recovered {
   readonly firstBatches: ReadonlyMap<number, number>
   /** Where the next record goes; null if there is no segment yet. */
   readonly tail: { readonly segment: number; readonly offset: number; readonly nextBatch: number } | null
-  /** The last flush, as it was found sound. Nobody knows whether it is on the disk: it may have failed, and be read from the page cache all the same. */
+  /**
+   * The last flush, as it was found sound. Nobody knows whether it is on the disk: it may have failed, and be read from
+   * the page cache all the same.
+   */
   readonly lastFlush: { readonly segment: number; readonly from: number; readonly data: Uint8Array } | null
   /** Bytes of an unfinished last batch that were found and are to be zeroed. */
   readonly torn: { readonly from: number; readonly to: number } | null
@@ -67,7 +70,8 @@ export function recover(disk: Disk, log: LogId | undefined, onProgress?: () => v
     const header = parseSegmentHeader(disk, file, sequence)
     if (header === undefined) return corrupt(name, 'the header of a segment is not readable')
     if (log !== undefined && header.log !== log) return corrupt(name, 'a segment belongs to another log')
-    if (file.length !== header.bytes) return corrupt(name, `a segment has ${file.length} bytes instead of ${header.bytes}`)
+    if (file.length !== header.bytes)
+      return corrupt(name, `a segment has ${file.length} bytes instead of ${header.bytes}`)
     if (!sealed) {
       // Prepared ahead and not used yet; a record in it would mean that the end of the segment before it was lost.
       if (lastByteSet(file, SEGMENT_HEADER_BYTES) === SEGMENT_HEADER_BYTES) continue
@@ -78,7 +82,8 @@ export function recover(disk: Disk, log: LogId | undefined, onProgress?: () => v
     const end = scanSegment(disk, file, sequence, scan)
     if (typeof end === 'string') return corrupt(name, end)
     sealed = end.sealed
-    if (end.offset > SEGMENT_HEADER_BYTES) lastFlush = { segment: sequence, from: scan.from, data: file.subarray(scan.from, end.offset) }
+    if (end.offset > SEGMENT_HEADER_BYTES)
+      lastFlush = { segment: sequence, from: scan.from, data: file.subarray(scan.from, end.offset) }
     tail = { segment: sequence, offset: end.offset, nextBatch: scan.ended ? scan.batch + 1 : scan.batch }
     torn = end.dirtyTo > end.offset ? { from: end.offset, to: end.dirtyTo } : null
     onProgress?.()
@@ -88,15 +93,16 @@ export function recover(disk: Disk, log: LogId | undefined, onProgress?: () => v
   if (log !== undefined && tail !== null) {
     const mark = readMark(disk, log)
     if (!mark.ok) return mark
-    if (mark.value > locationOf(tail.segment, tail.offset)) return corrupt(segmentName(tail.segment), `what follows byte ${tail.offset} was on the disk and is not valid`)
+    if (mark.value > locationOf(tail.segment, tail.offset))
+      return corrupt(segmentName(tail.segment), `what follows byte ${tail.offset} was on the disk and is not valid`)
   }
   const released = listed.filter((sequence) => sequence < origin.segment)
   return ok({ records: scan.records, origin, segments, released, firstBatches, tail, lastFlush, torn })
 }
 
 /**
- * The records that `recover` found sound, one segment in memory at a time: a log may be larger than memory. Payloads are
- * views of their segment; whoever keeps one keeps all of it.
+ * The records that `recover` found sound, one segment in memory at a time: a log may be larger than memory. Payloads
+ * are views of their segment; whoever keeps one keeps all of it.
  */
 export function* readRecords(disk: Disk, found: Recovered): Generator<RecoveredRecord> {
   let left = found.records
@@ -107,7 +113,11 @@ export function* readRecords(disk: Disk, found: Recovered): Generator<RecoveredR
       const header = readRecord(disk.crc32, file, offset, sequence)
       if (header === undefined || (header.flags & FLAG_SEAL) !== 0) break
       const start = offset + RECORD_HEADER_BYTES
-      yield { type: header.type, payload: file.subarray(start, start + header.length), location: locationOf(sequence, offset) }
+      yield {
+        type: header.type,
+        payload: file.subarray(start, start + header.length),
+        location: locationOf(sequence, offset),
+      }
       left -= 1
       offset += recordBytes(header.length)
     }
@@ -141,7 +151,14 @@ function scanSegment(disk: Disk, file: Uint8Array, sequence: number, scan: Scan)
 }
 
 /** Where the first valid record of a flush after `batch` lies, or undefined. Records are aligned to 8 bytes. */
-function firstLaterBatch(disk: Disk, file: Uint8Array, sequence: number, from: number, to: number, batch: number): number | undefined {
+function firstLaterBatch(
+  disk: Disk,
+  file: Uint8Array,
+  sequence: number,
+  from: number,
+  to: number,
+  batch: number,
+): number | undefined {
   for (let offset = from; offset < to; offset += 8) {
     const header = readRecord(disk.crc32, file, offset, sequence)
     if (header !== undefined && header.batch > batch) return offset

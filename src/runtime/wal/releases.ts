@@ -1,4 +1,7 @@
-/** Gives back the space of segments that are no longer needed, beside the log's work: first the new origin is made durable, then they go. */
+/**
+ * Gives back the space of segments that are no longer needed, beside the log's work: first the new origin is made
+ * durable, then they go.
+ */
 import type { Disk } from '../ports'
 import { ORIGIN_FILE, originBytes } from './origin'
 import { segmentName, type Segments } from './segment'
@@ -33,7 +36,10 @@ export class Releases {
     this.wanted = Math.max(this.wanted, segment)
   }
 
-  /** Removes what is wanted before segment `to` and calls `finished`, unless a removal is under way already or nothing is to be removed. */
+  /**
+   * Removes what is wanted before segment `to` and calls `finished`, unless a removal is under way already or nothing
+   * is to be removed.
+   */
   advance(to: number, finished: () => void): void {
     const segment = Math.min(this.wanted, to)
     const batch = this.firstBatches.get(segment)
@@ -56,11 +62,16 @@ export class Releases {
   private removeBefore(segment: number, finished: () => void): void {
     const sequence = this.first()
     const oldest = this.segments.get(sequence)
-    if (oldest === undefined || sequence >= segment) { this.end(0, finished); return }
+    if (oldest === undefined || sequence >= segment) {
+      this.end(0, finished)
+      return
+    }
     this.segments.delete(sequence)
     this.firstBatches.delete(sequence)
     oldest.close()
-    this.disk.removeAside(segmentName(sequence), () => { this.removeBefore(segment, finished) })
+    this.disk.removeAside(segmentName(sequence), () => {
+      this.removeBefore(segment, finished)
+    })
   }
 
   private end(failedAt: number, finished: () => void): void {

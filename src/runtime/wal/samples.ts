@@ -14,7 +14,9 @@ export class RecentSamples {
 
   /** Percentiles of the `newest` numbers that are kept; null if there are none. `shares` are in [0, 1]. */
   percentiles(shares: readonly number[], newest = this.count): readonly (number | null)[] {
-    const sorted = new Float64Array(Math.min(newest, this.values.length)).map((_, back) => this.values[(this.count - 1 - back) % this.values.length] ?? 0).sort()
+    const sorted = new Float64Array(Math.min(newest, this.values.length))
+      .map((_, back) => this.values[(this.count - 1 - back) % this.values.length] ?? 0)
+      .sort()
     return shares.map((share) => sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? null)
   }
 

@@ -22,7 +22,8 @@ export const offsetOf = (location: RecordLocation): number => location % SEGMENT
 /** 16 hex digits, drawn for each log: a node that begins again has another one. */
 export type LogId = string
 
-export const logIdBytes = (log: LogId): Uint8Array => Uint8Array.from({ length: 8 }, (_, i) => Number.parseInt(log.slice(2 * i, 2 * i + 2), 16))
+export const logIdBytes = (log: LogId): Uint8Array =>
+  Uint8Array.from({ length: 8 }, (_, i) => Number.parseInt(log.slice(2 * i, 2 * i + 2), 16))
 
 export const segmentName = (sequence: number): string => `segment-${String(sequence).padStart(9, '0')}.log`
 
@@ -30,7 +31,12 @@ export const segmentName = (sequence: number): string => `segment-${String(seque
 export type Segments = Map<number, DiskFile>
 
 /** Sequences of the segments on the disk, ascending. */
-export const listSegments = (disk: Disk): number[] => disk.list().flatMap((name) => NAME.exec(name)?.[1] ?? []).map(Number).sort((a, b) => a - b)
+export const listSegments = (disk: Disk): number[] =>
+  disk
+    .list()
+    .flatMap((name) => NAME.exec(name)?.[1] ?? [])
+    .map(Number)
+    .sort((a, b) => a - b)
 
 export function segmentHeader(disk: Disk, sequence: number, bytes: number, log: LogId): Uint8Array {
   const header = new Uint8Array(SEGMENT_HEADER_BYTES)
@@ -44,10 +50,17 @@ export function segmentHeader(disk: Disk, sequence: number, bytes: number, log: 
 }
 
 /** What the header states, or undefined if this is not the header of segment `sequence`. */
-export function parseSegmentHeader(disk: Disk, file: Uint8Array, sequence: number): { readonly bytes: number; readonly log: LogId } | undefined {
+export function parseSegmentHeader(
+  disk: Disk,
+  file: Uint8Array,
+  sequence: number,
+): { readonly bytes: number; readonly log: LogId } | undefined {
   if (file.length < SEGMENT_HEADER_BYTES || utf8Decode(file.subarray(0, 8)) !== MAGIC) return undefined
   const view = new DataView(file.buffer, file.byteOffset)
-  if (view.getUint32(28, true) !== disk.crc32(file.subarray(0, 28)) || view.getUint32(8, true) !== sequence) return undefined
+  if (view.getUint32(28, true) !== disk.crc32(file.subarray(0, 28)) || view.getUint32(8, true) !== sequence)
+    return undefined
   const bytes = view.getUint32(16, true)
-  return bytes >= WAL_LIMITS.segmentBytesMin && bytes <= WAL_LIMITS.segmentBytesMax ? { bytes, log: toHex(file.subarray(20, 28)) } : undefined
+  return bytes >= WAL_LIMITS.segmentBytesMin && bytes <= WAL_LIMITS.segmentBytesMax
+    ? { bytes, log: toHex(file.subarray(20, 28)) }
+    : undefined
 }

@@ -1,6 +1,6 @@
 /**
- * The log itself. Appends are laid out in memory at once and go to the disk at the end of the turn; while one flush runs,
- * later appends collect in the next batch. One flush at a time, so batches become durable in order.
+ * The log itself. Appends are laid out in memory at once and go to the disk at the end of the turn; while one flush
+ * runs, later appends collect in the next batch. One flush at a time, so batches become durable in order.
  */
 import { assert, present, type Failure, type Result } from '../../core/base'
 import type { Disk, LogRecord, RecordLocation, Storage, StorageFailureCode } from '../ports'
@@ -11,7 +11,16 @@ import type { Mark } from './mark'
 import { Releases } from './releases'
 import { lengthAt, readRecord, RECORD_HEADER_BYTES, recordBytes } from './record'
 import { RecentSamples } from './samples'
-import { locationOf, offsetOf, SEGMENT_HEADER_BYTES, segmentHeader, segmentName, segmentOf, type LogId, type Segments } from './segment'
+import {
+  locationOf,
+  offsetOf,
+  SEGMENT_HEADER_BYTES,
+  segmentHeader,
+  segmentName,
+  segmentOf,
+  type LogId,
+  type Segments,
+} from './segment'
 
 type Outcome = Result<undefined, StorageFailureCode>
 
@@ -88,7 +97,9 @@ export class Wal implements Storage {
     assert(this.closing === null, 'nothing is appended to a log that is closing')
     const failure = this.failure
     if (failure !== null) {
-      this.disk.soon(() => { done({ ok: false, error: failure }) })
+      this.disk.soon(() => {
+        done({ ok: false, error: failure })
+      })
       return records.map(() => 0)
     }
     const locations = new Array<RecordLocation>(records.length)
@@ -101,15 +112,17 @@ export class Wal implements Storage {
   read(location: RecordLocation): LogRecord {
     const sequence = segmentOf(location)
     const offset = offsetOf(location)
-    const buffered = this.flushing !== null && holds(this.flushing, sequence, offset)
-      ? this.flushing
-      : this.waiting.find((batch) => holds(batch, sequence, offset))
+    const buffered =
+      this.flushing !== null && holds(this.flushing, sequence, offset)
+        ? this.flushing
+        : this.waiting.find((batch) => holds(batch, sequence, offset))
     if (buffered) return buffered.read(offset)
     const file = present(this.segments.get(sequence), 'a location names a segment of this log')
     const length = lengthAt(file.read(offset, RECORD_HEADER_BYTES), 0)
     const bytes = length <= WAL_LIMITS.recordBytesMax ? file.read(offset, RECORD_HEADER_BYTES + length) : undefined
     const read = bytes && readRecord(this.disk.crc32, bytes, 0, sequence, offset)
-    if (!read) throw new DamagedRead(`The record at ${offset} of ${segmentName(sequence)} does not read back as it was written.`)
+    if (!read)
+      throw new DamagedRead(`The record at ${offset} of ${segmentName(sequence)} does not read back as it was written.`)
     return { type: read.type, payload: bytes.subarray(RECORD_HEADER_BYTES) }
   }
 
@@ -145,13 +158,21 @@ export class Wal implements Storage {
   statistics(): WalStatistics {
     const [p50, p99] = this.flushMs.percentiles([0.5, 0.99])
     return {
-      flushes: this.flushes, records: this.recordsFlushed, bytes: this.bytesFlushed,
-      flushP50Ms: p50 ?? null, flushP99Ms: p99 ?? null, recordsPerFlush: this.flushRecords.mean(),
+      flushes: this.flushes,
+      records: this.recordsFlushed,
+      bytes: this.bytesFlushed,
+      flushP50Ms: p50 ?? null,
+      flushP99Ms: p99 ?? null,
+      recordsPerFlush: this.flushRecords.mean(),
     }
   }
 
   /** How many flushes came after the first `flushes`, and how long they took. */
-  flushesAfter(flushes: number): { readonly count: number; readonly p50Ms: number | null; readonly p99Ms: number | null } {
+  flushesAfter(flushes: number): {
+    readonly count: number
+    readonly p50Ms: number | null
+    readonly p99Ms: number | null
+  } {
     const count = this.flushes - flushes
     const [p50Ms = null, p99Ms = null] = this.flushMs.percentiles([0.5, 0.99], count)
     return { count, p50Ms, p99Ms }
@@ -169,7 +190,9 @@ export class Wal implements Storage {
     this.finishIfIdle()
   }
 
-  /** Makes the next segment ahead of need. It is always the one after the last that exists: a gap would read as damage. */
+  /**
+   * Makes the next segment ahead of need. It is always the one after the last that exists: a gap would read as damage.
+   */
   private prepareAhead(): void {
     const sequence = this.lastSegment + 1
     const early = !this.waitsFor(sequence)
@@ -178,22 +201,30 @@ export class Wal implements Storage {
     if (early && (this.closing !== null || this.earlyFailed)) return
     this.preparing = true
     const { log, segmentBytes } = this.start
-    this.disk.create(segmentName(sequence), segmentHeader(this.disk, sequence, segmentBytes, log), segmentBytes, (error, file) => {
-      this.preparing = false
-      if (file) {
-        this.segments.set(sequence, file)
-        this.lastSegment = sequence
-        this.earlyFailed = false
-      } else if (early) this.earlyFailed = true
-      else this.fail(error, 'preparing a log segment')
-      this.flush()
-      this.finishIfIdle()
-    })
+    this.disk.create(
+      segmentName(sequence),
+      segmentHeader(this.disk, sequence, segmentBytes, log),
+      segmentBytes,
+      (error, file) => {
+        this.preparing = false
+        if (file) {
+          this.segments.set(sequence, file)
+          this.lastSegment = sequence
+          this.earlyFailed = false
+        } else if (early) this.earlyFailed = true
+        else this.fail(error, 'preparing a log segment')
+        this.flush()
+        this.finishIfIdle()
+      },
+    )
   }
 
   private place(record: LogRecord): RecordLocation {
     const bytes = recordBytes(record.payload.length)
-    assert(bytes <= WAL_LIMITS.recordBytesMax && bytes <= this.recordBytesMax(), 'a record is no larger than a segment takes')
+    assert(
+      bytes <= WAL_LIMITS.recordBytesMax && bytes <= this.recordBytesMax(),
+      'a record is no larger than a segment takes',
+    )
     let batch = this.collecting()
     const segmentBytes = this.segments.get(this.tailSegment)?.bytes ?? this.start.segmentBytes
     if (this.tailOffset + bytes + RECORD_HEADER_BYTES > segmentBytes) {
@@ -220,7 +251,13 @@ export class Wal implements Storage {
   }
 
   private openBatch(): Batch {
-    const batch = new Batch(this.tailSegment, this.tailOffset, this.nextBatch, this.spare.pop() ?? new Uint8Array(WAL_LIMITS.batchBytesInitial), this.disk.crc32)
+    const batch = new Batch(
+      this.tailSegment,
+      this.tailOffset,
+      this.nextBatch,
+      this.spare.pop() ?? new Uint8Array(WAL_LIMITS.batchBytesInitial),
+      this.disk.crc32,
+    )
     this.nextBatch += 1
     this.waiting.push(batch)
     return batch
@@ -249,7 +286,10 @@ export class Wal implements Storage {
     return batch.sealed ? batch.segment + 1 : batch.segment
   }
 
-  /** Starts writing what was appended, unless a flush is under way. Called by itself when the turn of the event loop ends. */
+  /**
+   * Starts writing what was appended, unless a flush is under way. Called by itself when the turn of the event loop
+   * ends.
+   */
   flush(): void {
     const batch = this.waiting[0]
     if (batch === undefined || this.flushing !== null || this.failure !== null) return
@@ -271,7 +311,10 @@ export class Wal implements Storage {
     this.flushBegunMs = this.start.nowMs()
     segment.writeDurably(data, batch.start, (error) => {
       this.flushing = null
-      if (error !== null) { this.fail(error, 'writing the log', batch); return }
+      if (error !== null) {
+        this.fail(error, 'writing the log', batch)
+        return
+      }
       this.flushMs.add(this.start.nowMs() - this.flushBegunMs)
       try {
         // Before anybody is told that the batch is durable.
@@ -313,11 +356,18 @@ export class Wal implements Storage {
   private finishIfIdle(): void {
     const closed = this.closing
     if (closed === null || this.flushing !== null || this.preparing || this.releases.isRunning) return
-    if (this.waiting.length > 0 && this.failure === null) { this.schedule(); return }
-    this.closing = () => { /* closed already */ }
+    if (this.waiting.length > 0 && this.failure === null) {
+      this.schedule()
+      return
+    }
+    this.closing = () => {
+      /* closed already */
+    }
     for (const segment of this.segments.values()) segment.close()
     this.segments.clear()
-    this.start.mark.close(() => { this.disk.close(closed) })
+    this.start.mark.close(() => {
+      this.disk.close(closed)
+    })
   }
 }
 

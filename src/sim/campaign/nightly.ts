@@ -1,6 +1,7 @@
 /**
- * What is run every night: for each protocol a list of campaigns whose ledgers together leave no cell and no deed empty. The swarm finds what
- * nobody thought of; the others aim at what it hits seldom or never. A run of it says whether the list keeps what it promises.
+ * What is run every night: for each protocol a list of campaigns whose ledgers together leave no cell and no deed
+ * empty. The swarm finds what nobody thought of; the others aim at what it hits seldom or never. A run of it says
+ * whether the list keeps what it promises.
  */
 import type { ProtocolName } from '../../core/machine'
 import type { Profile } from '../plan'
@@ -21,15 +22,28 @@ const PROFILE_SEEDS = 5_000
 
 /** What hits most cells comes first, the swarm last. */
 const campaignsOf = (protocol: ProtocolName): readonly NightlyCampaign[] => [
-  ...possibleProfiles(protocol).filter((profile) => traitsOf(profile).isNightly).map((profile) => ({ name: profile, profile, seeds: PROFILE_SEEDS })).reverse(), SWARM,
+  ...possibleProfiles(protocol)
+    .filter((profile) => traitsOf(profile).isNightly)
+    .map((profile) => ({ name: profile, profile, seeds: PROFILE_SEEDS }))
+    .reverse(),
+  SWARM,
 ]
 
-export const NIGHTLY = Object.fromEntries(PROTOCOLS.map((protocol) => [protocol, campaignsOf(protocol)])) as Readonly<Record<ProtocolName, readonly NightlyCampaign[]>>
+export const NIGHTLY = Object.fromEntries(PROTOCOLS.map((protocol) => [protocol, campaignsOf(protocol)])) as Readonly<
+  Record<ProtocolName, readonly NightlyCampaign[]>
+>
 
 const SHARDED: readonly NightlyCampaign<Aim>[] = [
   { name: 'kills', profile: 'kills', seeds: 4 * KILL_CASES },
-  ...(['shards', 'transactions', 'three-phase'] as const).map((profile) => ({ name: profile, profile, seeds: PROFILE_SEEDS })),
+  ...(['shards', 'transactions', 'three-phase'] as const).map((profile) => ({
+    name: profile,
+    profile,
+    seeds: PROFILE_SEEDS,
+  })),
 ]
 
 /** Returns the list of a protocol. That of Raft ends with the campaigns of sharded clusters. */
-export const nightlyOf = (protocol: ProtocolName): readonly NightlyCampaign<Aim>[] => [...NIGHTLY[protocol], ...(protocol === 'raft' ? SHARDED : [])]
+export const nightlyOf = (protocol: ProtocolName): readonly NightlyCampaign<Aim>[] => [
+  ...NIGHTLY[protocol],
+  ...(protocol === 'raft' ? SHARDED : []),
+]

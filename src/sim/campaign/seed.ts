@@ -10,7 +10,10 @@ import type { SimulationReport, Violation } from '../types'
 /** What all plans of a campaign aim at. The profiles of sharded clusters are of Raft. */
 export type Aim = Profile | ShardProfile
 
-export const possibleAims = (protocol: ProtocolName): readonly Aim[] => [...possibleProfiles(protocol), ...(protocol === 'raft' ? SHARD_PROFILES : [])]
+export const possibleAims = (protocol: ProtocolName): readonly Aim[] => [
+  ...possibleProfiles(protocol),
+  ...(protocol === 'raft' ? SHARD_PROFILES : []),
+]
 
 /** What a campaign counts of a run. It goes from thread to thread, so the plan itself stays behind. */
 export interface SeedOutcome extends Omit<SimulationReport, 'plan' | 'liveness'> {
@@ -19,20 +22,38 @@ export interface SeedOutcome extends Omit<SimulationReport, 'plan' | 'liveness'>
   readonly nodes: number
   /** Run twice, and both runs were the same. */
   readonly isVerified: boolean
-  /** A mixed outcome of three-phase commit where delays were not bounded. The theory expects it, so it is no violation. */
+  /**
+   * A mixed outcome of three-phase commit where delays were not bounded. The theory expects it, so it is no violation.
+   */
   readonly mixedOutcome?: Violation
 }
 
 function runOnce(protocol: ProtocolName, seed: number, overrides: Overrides): Omit<SeedOutcome, 'isVerified'> {
-  const report = isSharded(overrides) ? new ShardSimulation(drawShardPlan(overrides.profile, seed)).run() : new Simulation(drawPlan(protocol, seed, overrides)).run()
+  const report = isSharded(overrides)
+    ? new ShardSimulation(drawShardPlan(overrides.profile, seed)).run()
+    : new Simulation(drawPlan(protocol, seed, overrides)).run()
   const { plan, violation, virtualMs, replayHash, stateHash, counts, coverage, linearizability } = report
   const mixed = 'mixedOutcome' in report && report.mixedOutcome !== null ? { mixedOutcome: report.mixedOutcome } : {}
-  return { seed, profile: plan.profile, nodes: plan.nodes, violation, virtualMs, replayHash, stateHash, counts, coverage, linearizability, ...mixed }
+  return {
+    seed,
+    profile: plan.profile,
+    nodes: plan.nodes,
+    violation,
+    virtualMs,
+    replayHash,
+    stateHash,
+    counts,
+    coverage,
+    linearizability,
+    ...mixed,
+  }
 }
 
 type Overrides = PlanOverrides | { readonly profile: ShardProfile }
-const isSharded = (overrides: Overrides): overrides is { readonly profile: ShardProfile } => isShardProfile(overrides.profile)
-export const aimingAt = (aim: Aim | null | undefined): Overrides => (isShardProfile(aim) ? { profile: aim } : aim ? { profile: aim } : {})
+const isSharded = (overrides: Overrides): overrides is { readonly profile: ShardProfile } =>
+  isShardProfile(overrides.profile)
+export const aimingAt = (aim: Aim | null | undefined): Overrides =>
+  isShardProfile(aim) ? { profile: aim } : aim ? { profile: aim } : {}
 
 /** With `isVerifying` twice: a second run that differs in a single byte of its trace is a violation of its own. */
 export function runSeed(protocol: ProtocolName, seed: number, overrides: Overrides, isVerifying: boolean): SeedOutcome {
@@ -41,7 +62,10 @@ export function runSeed(protocol: ProtocolName, seed: number, overrides: Overrid
   const second = runOnce(protocol, seed, overrides)
   if (first.replayHash === second.replayHash && first.stateHash === second.stateHash) return first
   const violation: Violation = {
-    invariant: 'Determinism', source: 'docs/simulator.md, what is always checked', atMs: first.virtualMs, nodeId: null,
+    invariant: 'Determinism',
+    source: 'docs/simulator.md, what is always checked',
+    atMs: first.virtualMs,
+    nodeId: null,
     message: `Two runs of one plan differ: ${first.replayHash} and ${second.replayHash}.`,
   }
   return { ...first, violation }

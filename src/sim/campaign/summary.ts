@@ -2,7 +2,14 @@
 import type { ProtocolName } from '../../core/machine'
 import { PHASES, type FaultKind, type Phase } from '../plan'
 import { isShardProfile } from '../shards'
-import { DEEDS, SHARD_DEEDS, type Coverage, type Deed, type LinearizabilityVerdict, type SimulationCounts } from '../types'
+import {
+  DEEDS,
+  SHARD_DEEDS,
+  type Coverage,
+  type Deed,
+  type LinearizabilityVerdict,
+  type SimulationCounts,
+} from '../types'
 import { possibleCells, possibleDeeds } from './possible'
 import type { Aim, SeedOutcome } from './seed'
 
@@ -20,7 +27,10 @@ export interface CampaignReport {
   readonly protocol: ProtocolName
   readonly seeds: number
   readonly violations: readonly CampaignViolation[]
-  /** Of sharded clusters: the seeds in which three-phase commit, with no bound on delays, ended as the theory says it may. */
+  /**
+   * Of sharded clusters: the seeds in which three-phase commit, with no bound on delays, ended as the theory says it
+   * may.
+   */
   readonly mixedOutcomes?: readonly CampaignViolation[]
   readonly virtualSeconds: number
   readonly wallSeconds: number
@@ -46,7 +56,12 @@ export class CampaignSummary {
   readonly #counts: Numbers = {}
   readonly #cells = new Map<FaultKind, Map<Phase, number>>()
   readonly #deeds = new Map<Deed, number>()
-  readonly #verdicts: Record<LinearizabilityVerdict, number> = { 'linearizable': 0, 'violated': 0, 'inconclusive': 0, 'not-checked': 0 }
+  readonly #verdicts: Record<LinearizabilityVerdict, number> = {
+    linearizable: 0,
+    violated: 0,
+    inconclusive: 0,
+    'not-checked': 0,
+  }
   seeds = 0
   virtualMs = 0
   #verified = 0
@@ -66,11 +81,15 @@ export class CampaignSummary {
     if (outcome.isVerified) this.#verified++
     if (violation !== null) this.violations.push({ seed, profile, ...violation })
     if (outcome.mixedOutcome) this.#mixedOutcomes.push({ seed, profile, ...outcome.mixedOutcome })
-    for (const [name, count] of Object.entries(counts) as [string, number][]) this.#counts[name] = (this.#counts[name] ?? 0) + count
-    for (const [kind, row] of Object.entries(coverage.cells) as [FaultKind, Partial<Record<Phase, number>>][]) this.#addRow(kind, row)
-    for (const [deed, count] of Object.entries(coverage.deeds) as [Deed, number][]) this.#deeds.set(deed, (this.#deeds.get(deed) ?? 0) + count)
+    for (const [name, count] of Object.entries(counts) as [string, number][])
+      this.#counts[name] = (this.#counts[name] ?? 0) + count
+    for (const [kind, row] of Object.entries(coverage.cells) as [FaultKind, Partial<Record<Phase, number>>][])
+      this.#addRow(kind, row)
+    for (const [deed, count] of Object.entries(coverage.deeds) as [Deed, number][])
+      this.#deeds.set(deed, (this.#deeds.get(deed) ?? 0) + count)
     // Sums do not depend on the order in which seeds end.
-    this.#hashHigh = (this.#hashHigh + Math.imul(Number.parseInt(outcome.replayHash.slice(0, 8), 16) ^ seed, 0x9e3779b1)) | 0
+    this.#hashHigh =
+      (this.#hashHigh + Math.imul(Number.parseInt(outcome.replayHash.slice(0, 8), 16) ^ seed, 0x9e3779b1)) | 0
     this.#hashLow = (this.#hashLow + Math.imul(Number.parseInt(outcome.replayHash.slice(8), 16) ^ seed, 0x85ebca6b)) | 0
   }
 
@@ -83,31 +102,52 @@ export class CampaignSummary {
   /** Cells of the ledger, and deeds, that this protocol can reach and no seed did. */
   missing(): readonly string[] {
     const { common, moves, commits } = SHARD_DEEDS
-    if (isShardProfile(this.#aim)) return this.#aim === 'kills' ? [] : [...common, ...(this.#aim === 'shards' ? moves : commits)].filter((deed) => !this.#deeds.has(deed))
-    const cells = possibleCells(this.#protocol).filter(([kind, phase]) => (this.#cells.get(kind)?.get(phase) ?? 0) === 0).map(([kind, phase]) => `${kind} in ${phase}`)
+    if (isShardProfile(this.#aim))
+      return this.#aim === 'kills'
+        ? []
+        : [...common, ...(this.#aim === 'shards' ? moves : commits)].filter((deed) => !this.#deeds.has(deed))
+    const cells = possibleCells(this.#protocol)
+      .filter(([kind, phase]) => (this.#cells.get(kind)?.get(phase) ?? 0) === 0)
+      .map(([kind, phase]) => `${kind} in ${phase}`)
     return [...cells, ...possibleDeeds(this.#protocol).filter((deed) => !this.#deeds.has(deed))]
   }
 
   /** The cell that was hit least often, the first of them. */
   fewest(): { readonly cell: string; readonly times: number } {
-    const times = possibleCells(this.#protocol).map(([kind, phase]) => ({ cell: `${kind} in ${phase}`, times: this.#cells.get(kind)?.get(phase) ?? 0 }))
+    const times = possibleCells(this.#protocol).map(([kind, phase]) => ({
+      cell: `${kind} in ${phase}`,
+      times: this.#cells.get(kind)?.get(phase) ?? 0,
+    }))
     return times.reduce((least, each) => (each.times < least.times ? each : least))
   }
 
   report(wallMs: number, coreMs: number): CampaignReport {
     const virtualSeconds = this.virtualMs / 1000
     const cells = Object.fromEntries([...this.#cells].map(([kind, row]) => [kind, Object.fromEntries(row)]))
-    const deeds = Object.fromEntries([...DEEDS, ...Object.values(SHARD_DEEDS).flat()].flatMap((deed) => (this.#deeds.has(deed) ? [[deed, this.#deeds.get(deed)]] : [])))
+    const deeds = Object.fromEntries(
+      [...DEEDS, ...Object.values(SHARD_DEEDS).flat()].flatMap((deed) =>
+        this.#deeds.has(deed) ? [[deed, this.#deeds.get(deed)]] : [],
+      ),
+    )
     return {
-      protocol: this.#protocol, seeds: this.seeds, violations: bySeed(this.violations),
+      protocol: this.#protocol,
+      seeds: this.seeds,
+      violations: bySeed(this.violations),
       ...(isShardProfile(this.#aim) && { mixedOutcomes: bySeed(this.#mixedOutcomes) }),
-      virtualSeconds: rounded(virtualSeconds), wallSeconds: rounded(wallMs / 1000), ratio: Math.round(virtualSeconds / Math.max(0.001, coreMs / 1000)),
-      coverage: { cells, deeds, missing: this.missing() }, hash: hex(this.#hashHigh) + hex(this.#hashLow),
-      counts: this.#counts as unknown as SimulationCounts, linearizability: { ...this.#verdicts }, verified: this.#verified, coreSeconds: rounded(coreMs / 1000),
+      virtualSeconds: rounded(virtualSeconds),
+      wallSeconds: rounded(wallMs / 1000),
+      ratio: Math.round(virtualSeconds / Math.max(0.001, coreMs / 1000)),
+      coverage: { cells, deeds, missing: this.missing() },
+      hash: hex(this.#hashHigh) + hex(this.#hashLow),
+      counts: this.#counts as unknown as SimulationCounts,
+      linearizability: { ...this.#verdicts },
+      verified: this.#verified,
+      coreSeconds: rounded(coreMs / 1000),
     }
   }
 }
 
-const bySeed = (found: readonly CampaignViolation[]): readonly CampaignViolation[] => [...found].sort((one, other) => one.seed - other.seed)
+const bySeed = (found: readonly CampaignViolation[]): readonly CampaignViolation[] =>
+  [...found].sort((one, other) => one.seed - other.seed)
 const rounded = (value: number): number => Math.round(value * 1000) / 1000
 const hex = (value: number): string => (value >>> 0).toString(16).padStart(8, '0')

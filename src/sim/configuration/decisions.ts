@@ -22,7 +22,8 @@ export interface Around {
   callIn(node: SimulatedNode, atMs: number, run: () => void): void
 }
 
-const read = (bytes: Uint8Array): Configuration => present(decodeConfiguration(bytes), 'a member asks for a sound configuration')
+const read = (bytes: Uint8Array): Configuration =>
+  present(decodeConfiguration(bytes), 'a member asks for a sound configuration')
 const idsOf = (list: readonly { readonly id: string }[]): readonly string[] => list.map(({ id }) => id)
 
 export abstract class Decisions {

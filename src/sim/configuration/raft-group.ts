@@ -1,4 +1,7 @@
-/** The configuration group as a real process runs it: Raft in every node, with a disk of its own, on the network of the data. */
+/**
+ * The configuration group as a real process runs it: Raft in every node, with a disk of its own, on the network of the
+ * data.
+ */
 import { assert } from '../../core/base'
 import type { Reconfiguration } from '../../core/machine'
 import type { GroupObservation } from '../../core/observation'
@@ -26,11 +29,25 @@ export class RaftGroup extends Decisions {
       disk.endTurn()
     }
     const opened = ConfigurationGroup.open({
-      nodeId: node.id, members: cluster.ids.map((id) => ({ id, name: id, address: id, voter: true })), timing, keys: [KEY],
-      random: streamOf(seed, `configuration ${node.id} ${node.incarnation}`), storage: disk.log, recovered: recovered.value,
-      transport: { send: (to, bytes) => { this.#send(node.id, cluster.node(to), bytes) }, statistics: () => [] },
-      requestFlush: () => { cluster.callIn(node, cluster.nowMs, flush) },
-      onBusy: () => { cluster.rests?.busy(node) },
+      nodeId: node.id,
+      members: cluster.ids.map((id) => ({ id, name: id, address: id, voter: true })),
+      timing,
+      keys: [KEY],
+      random: streamOf(seed, `configuration ${node.id} ${node.incarnation}`),
+      storage: disk.log,
+      recovered: recovered.value,
+      transport: {
+        send: (to, bytes) => {
+          this.#send(node.id, cluster.node(to), bytes)
+        },
+        statistics: () => [],
+      },
+      requestFlush: () => {
+        cluster.callIn(node, cluster.nowMs, flush)
+      },
+      onBusy: () => {
+        cluster.rests?.busy(node)
+      },
       told: (_key, configuration) => {
         this.decided(configuration)
         node.driver?.told(configuration)
@@ -62,13 +79,25 @@ export class RaftGroup extends Decisions {
   #newDisk(node: SimulatedNode): SimulatedDisk {
     const { cluster } = this
     const name = `${node.id} configuration`
-    return new SimulatedDisk(name, cluster.plan.disk, streamOf(cluster.plan.seed, `disk ${name}`), () => cluster.nowMs, (atMs, run) => { cluster.callIn(node, atMs, run) }, () => undefined)
+    return new SimulatedDisk(
+      name,
+      cluster.plan.disk,
+      streamOf(cluster.plan.seed, `disk ${name}`),
+      () => cluster.nowMs,
+      (atMs, run) => {
+        cluster.callIn(node, atMs, run)
+      },
+      () => undefined,
+    )
   }
 
   #send(from: string, to: SimulatedNode, bytes: Uint8Array): void {
     const { cluster } = this
     const sent = cluster.network.send(from, to.id, cluster.nowMs)
-    const arrive = (): void => { if (!cluster.network.isCut(from, to.id)) this.#parts.get(to)?.group.driver.receive(from, bytes) }
-    if (sent.kind === 'sent') for (const each of [sent.delivery, sent.duplicate]) if (each !== null) cluster.callIn(to, each.atMs, arrive)
+    const arrive = (): void => {
+      if (!cluster.network.isCut(from, to.id)) this.#parts.get(to)?.group.driver.receive(from, bytes)
+    }
+    if (sent.kind === 'sent')
+      for (const each of [sent.delivery, sent.duplicate]) if (each !== null) cluster.callIn(to, each.atMs, arrive)
   }
 }

@@ -26,7 +26,10 @@ export class Register extends Decisions {
     const { cluster } = this
     if (!this.#reaches(node) || this.#happens(this.#plan.lossShare)) return
     const copies = this.#happens(this.#plan.duplicationShare) ? 2 : 1
-    for (let copy = 0; copy < copies; copy++) cluster.call(cluster.nowMs + this.#delayMs('request'), () => { this.#swap(request) })
+    for (let copy = 0; copy < copies; copy++)
+      cluster.call(cluster.nowMs + this.#delayMs('request'), () => {
+        this.#swap(request)
+      })
   }
 
   #swap({ expected, next }: Reconfiguration): void {
@@ -50,7 +53,8 @@ export class Register extends Decisions {
   #reaches(node: SimulatedNode): boolean {
     const { cluster } = this
     const { network } = cluster
-    const speak = (one: string, other: string): boolean => cluster.node(other).isRunning && (one === other || !(network.isCut(one, other) || network.isCut(other, one)))
+    const speak = (one: string, other: string): boolean =>
+      cluster.node(other).isRunning && (one === other || !(network.isCut(one, other) || network.isCut(other, one)))
     return cluster.ids.some((leader) => speak(node.id, leader) && this.isMajority((id) => speak(leader, id)))
   }
 
@@ -60,7 +64,9 @@ export class Register extends Decisions {
 
   #delayMs(what: keyof typeof LATE_ELECTIONS): number {
     const { network, timing } = this.cluster.plan
-    const spreadMs = this.#happens(this.#plan.lateShare) ? LATE_ELECTIONS[what] * timing.electionTicks * timing.tickMs : network.delay.meanMs
+    const spreadMs = this.#happens(this.#plan.lateShare)
+      ? LATE_ELECTIONS[what] * timing.electionTicks * timing.tickMs
+      : network.delay.meanMs
     return network.delay.meanMs + this.#random.next() * spreadMs
   }
 }

@@ -11,12 +11,21 @@ function drawConfiguration({ profile, seed }: SimulationPlan): ConfigurationPlan
   const random = streamOf(seed, 'draw configuration')
   const share = (): number => (profile === 'calm' ? 0 : one(random, 0, 0, 0.1, 0.3))
   return {
-    by: profile === 'groups' || profile === 'rests' ? 'raft' : 'register', hasWitnesses: profile === 'groups' || profile === 'splits',
-    lossShare: share(), duplicationShare: share(), lateShare: profile === 'joins' ? one(random, 0.3, 0.9, 1) : share(),
+    by: profile === 'groups' || profile === 'rests' ? 'raft' : 'register',
+    hasWitnesses: profile === 'groups' || profile === 'splits',
+    lossShare: share(),
+    duplicationShare: share(),
+    lateShare: profile === 'joins' ? one(random, 0.3, 0.9, 1) : share(),
   }
 }
 
 /** The voters of a configuration group with witnesses, or of a real one, stay the same. */
 export function withConfiguration(plan: SimulationPlan, configuration = drawConfiguration(plan)): SimulationPlan {
-  return { ...plan, configuration, faults: plan.faults.filter(({ kind }) => kind !== 'change-members' || (!configuration.hasWitnesses && configuration.by !== 'raft')) }
+  return {
+    ...plan,
+    configuration,
+    faults: plan.faults.filter(
+      ({ kind }) => kind !== 'change-members' || (!configuration.hasWitnesses && configuration.by !== 'raft'),
+    ),
+  }
 }

@@ -8,7 +8,10 @@ import { SimulatedDisk } from './disk'
 import { plant } from '../../../test/simulation/planted/switch'
 
 const PLAN: DiskPlan = { flushMinMs: 1, flushMeanMs: 1, sectorBytes: 512, tornShare: 0.5, capacityBytes: 1 << 20 }
-const record = (value: number, bytes = 40): LogRecord => ({ type: 1 + (value % 100), payload: new Uint8Array(bytes).fill(value) })
+const record = (value: number, bytes = 40): LogRecord => ({
+  type: 1 + (value % 100),
+  payload: new Uint8Array(bytes).fill(value),
+})
 
 /** A disk on which time passes when the test says so. */
 class Bench {
@@ -18,12 +21,22 @@ class Bench {
   private nowMs = 0
 
   constructor(plan: Partial<DiskPlan> = {}, seed = 1) {
-    this.disk = new SimulatedDisk('n1', { ...PLAN, ...plan }, seededRandom(seed), () => this.nowMs, (atMs, run) => { this.due.push({ atMs, run }) })
+    this.disk = new SimulatedDisk(
+      'n1',
+      { ...PLAN, ...plan },
+      seededRandom(seed),
+      () => this.nowMs,
+      (atMs, run) => {
+        this.due.push({ atMs, run })
+      },
+    )
     this.disk.start()
   }
 
   append(...records: LogRecord[]): readonly number[] {
-    return this.disk.log.append(records, (result) => { this.outcomes.push(result.ok ? 'ok' : result.error.code) })
+    return this.disk.log.append(records, (result) => {
+      this.outcomes.push(result.ok ? 'ok' : result.error.code)
+    })
   }
 
   /** Long enough for every flush, but not for that of the mark, unless it is told so. */
@@ -51,41 +64,54 @@ class Bench {
 
 describe('a simulated disk', () => {
   it('keeps what was flushed, and of the rest whole records from the front at most', () => {
-    fc.assert(fc.property(fc.integer(), fc.array(fc.integer({ min: 1, max: 2000 }), { minLength: 1, maxLength: 12 }), fc.nat(12), (seed, sizes, flushed) => {
-      const bench = new Bench({}, seed)
-      const durable = Math.min(flushed, sizes.length)
-      for (const [i, size] of sizes.entries()) {
-        if (i < durable) {
-          bench.append(record(i, size))
-          bench.settle()
-        } else bench.append(record(i, size))
-      }
-      bench.disk.endTurn()
-      const found = bench.restart()
-      expect(found).toEqual(Array.from({ length: found.length }, (_, i) => i))
-      expect(found.length).toBeGreaterThanOrEqual(durable)
-      expect(found.length).toBeLessThanOrEqual(sizes.length)
-    }))
+    fc.assert(
+      fc.property(
+        fc.integer(),
+        fc.array(fc.integer({ min: 1, max: 2000 }), { minLength: 1, maxLength: 12 }),
+        fc.nat(12),
+        (seed, sizes, flushed) => {
+          const bench = new Bench({}, seed)
+          const durable = Math.min(flushed, sizes.length)
+          for (const [i, size] of sizes.entries()) {
+            if (i < durable) {
+              bench.append(record(i, size))
+              bench.settle()
+            } else bench.append(record(i, size))
+          }
+          bench.disk.endTurn()
+          const found = bench.restart()
+          expect(found).toEqual(Array.from({ length: found.length }, (_, i) => i))
+          expect(found.length).toBeGreaterThanOrEqual(durable)
+          expect(found.length).toBeLessThanOrEqual(sizes.length)
+        },
+      ),
+    )
   })
 
   it('goes on behind what it found, as often as it is started', () => {
-    fc.assert(fc.property(fc.integer(), fc.array(fc.tuple(fc.integer({ min: 1, max: 900 }), fc.boolean()), { maxLength: 20 }), (seed, steps) => {
-      const bench = new Bench({ tornShare: 0.7 }, seed)
-      let durable = 0
-      for (const [size, isCrash] of steps) {
-        bench.append(record(durable, size))
-        if (isCrash) {
-          bench.disk.endTurn()
-          const found = bench.restart()
-          expect(typeof found).not.toBe('string')
-          durable = found.length
-        } else {
-          bench.settle()
-          durable++
-        }
-      }
-      expect(bench.restart()).toEqual(Array.from({ length: durable }, (_, i) => i))
-    }))
+    fc.assert(
+      fc.property(
+        fc.integer(),
+        fc.array(fc.tuple(fc.integer({ min: 1, max: 900 }), fc.boolean()), { maxLength: 20 }),
+        (seed, steps) => {
+          const bench = new Bench({ tornShare: 0.7 }, seed)
+          let durable = 0
+          for (const [size, isCrash] of steps) {
+            bench.append(record(durable, size))
+            if (isCrash) {
+              bench.disk.endTurn()
+              const found = bench.restart()
+              expect(typeof found).not.toBe('string')
+              durable = found.length
+            } else {
+              bench.settle()
+              durable++
+            }
+          }
+          expect(bench.restart()).toEqual(Array.from({ length: durable }, (_, i) => i))
+        },
+      ),
+    )
   })
 
   it('tears a flush at its sectors: some of it is there, and none of it was acknowledged', () => {
@@ -173,8 +199,12 @@ describe('a simulated disk', () => {
 
   it('loses it in a power loss where a log believes what it reads', () => {
     plant('disk/last-flush-not-written-again')
-    onTestFinished(() => { plant(null) })
-    const lost = Array.from({ length: 20 }, (_, seed) => refused(seed)).filter((bench) => bench.restart().length === 2 && bench.restart('power-loss').length !== 2)
+    onTestFinished(() => {
+      plant(null)
+    })
+    const lost = Array.from({ length: 20 }, (_, seed) => refused(seed)).filter(
+      (bench) => bench.restart().length === 2 && bench.restart('power-loss').length !== 2,
+    )
     expect(lost.length).toBeGreaterThan(0)
   })
 

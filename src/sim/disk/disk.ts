@@ -1,7 +1,8 @@
 /**
- * The files of one simulated node, under the port that a real folder has, and the real log in them. What is written lies in the memory of the
- * system and can be read at once; a flush brings it to the medium after a time. When the process ends, a write that was under way is torn,
- * sector by sector; when the power fails, what was in memory only is gone. Damage is done to the files, and the log has to find it.
+ * The files of one simulated node, under the port that a real folder has, and the real log in them. What is written
+ * lies in the memory of the system and can be read at once; a flush brings it to the medium after a time. When the
+ * process ends, a write that was under way is torn, sector by sector; when the power fails, what was in memory only is
+ * gone. Damage is done to the files, and the log has to find it.
  */
 import { crc32, ok, present, type Random, type Result } from '../../core/base'
 import type { Disk, DiskFile, RecoveredRecord } from '../../runtime/ports'
@@ -12,7 +13,10 @@ import { exponential, pick, quantise } from '../streams'
 /** Faults that wait for the next flush or read. */
 export type MomentaryFault = Extract<DiskFault['kind'], 'fsync-error' | 'misdirected-write' | 'misdirected-read'>
 
-/** Of failed flushes, the share that is still read after a restart: some file systems keep the pages, others read the medium again. */
+/**
+ * Of failed flushes, the share that is still read after a restart: some file systems keep the pages, others read the
+ * medium again.
+ */
 const FAILED_BUT_READ_SHARE = 0.5
 /** A damaged mark is no damage to the log: it has two slots. */
 const MARK = 'mark'
@@ -68,8 +72,13 @@ export class SimulatedDisk implements Disk {
 
   /** `schedule` runs something later, unless the process has ended by then. */
   constructor(
-    place: string, plan: DiskPlan, random: Random, nowMs: () => number, schedule: (atMs: number, run: () => void) => void,
-    onStruck: (kind: MomentaryFault) => void = () => undefined, segmentBytes = SEGMENT_BYTES,
+    place: string,
+    plan: DiskPlan,
+    random: Random,
+    nowMs: () => number,
+    schedule: (atMs: number, run: () => void) => void,
+    onStruck: (kind: MomentaryFault) => void = () => undefined,
+    segmentBytes = SEGMENT_BYTES,
   ) {
     this.place = place
     this.#plan = plan
@@ -86,7 +95,13 @@ export class SimulatedDisk implements Disk {
     this.isFailingNext = false
     const newId = Array.from({ length: 16 }, () => this.#random.integer(0, 16).toString(16)).join('')
     const identity = { clusterId: 'simulated', nodeId: this.place }
-    const opened = openLog(this, { identity, newId, segmentBytes: this.#segmentBytes, hasLived: this.#log !== null, nowMs: this.#nowMs })
+    const opened = openLog(this, {
+      identity,
+      newId,
+      segmentBytes: this.#segmentBytes,
+      hasLived: this.#log !== null,
+      nowMs: this.#nowMs,
+    })
     if (!opened.ok) return opened
     this.#log = opened.value.wal
     return ok([...opened.value.recovered])
@@ -96,7 +111,10 @@ export class SimulatedDisk implements Disk {
     return present(this.#log, 'the process has started')
   }
 
-  /** The process dies, and with it what was not durable, but for the sectors of an unfinished write that happen to be there. */
+  /**
+   * The process dies, and with it what was not durable, but for the sectors of an unfinished write that happen to be
+   * there.
+   */
   crash(): void {
     if (this.#writing !== null) {
       const { file, patch } = this.#writing
@@ -113,10 +131,15 @@ export class SimulatedDisk implements Disk {
     this.#uncovered = null
   }
 
-  /** From now on flushes only reach the cache of the disk, which a crash empties. Returns what ends that and writes the cache out. */
+  /**
+   * From now on flushes only reach the cache of the disk, which a crash empties. Returns what ends that and writes the
+   * cache out.
+   */
   lie(): () => void {
     this.#medium ??= new Map([...this.#files].map(([name, { data }]) => [name, data.slice()]))
-    return () => { this.#medium = null }
+    return () => {
+      this.#medium = null
+    }
   }
 
   /** The machine lost power: what was in memory only is gone. To be called once the process is down. */
@@ -136,17 +159,26 @@ export class SimulatedDisk implements Disk {
     this.isMisdirectingNext = false
   }
 
-  /** Turns one bit of what was durable. The last flush is spared as long as nobody could tell such damage from a torn write after a power loss (docs/simulator.md). */
+  /**
+   * Turns one bit of what was durable. The last flush is spared as long as nobody could tell such damage from a torn
+   * write after a power loss (docs/simulator.md).
+   */
   rot(): void {
     const places = this.#places(1)
-    let at = this.#random.integer(0, places.reduce((sum, { end }) => sum + end, 0))
+    let at = this.#random.integer(
+      0,
+      places.reduce((sum, { end }) => sum + end, 0),
+    )
     for (const { data, end } of places) {
       if (at >= 0 && at < end) data[at] = (data[at] as number) ^ (1 << this.#random.integer(0, 8))
       at -= end
     }
   }
 
-  /** Reads for an observer: it meets no fault that waits for a read of the node, and uses none up. Null if what it reads is damaged. */
+  /**
+   * Reads for an observer: it meets no fault that waits for a read of the node, and uses none up. Null if what it reads
+   * is damaged.
+   */
   watched<Result>(look: () => Result): Result | null {
     const isMisreading = this.isMisreadingNext
     this.isMisreadingNext = false
@@ -188,9 +220,15 @@ export class SimulatedDisk implements Disk {
         this.#onStruck('misdirected-read')
         return new Uint8Array(length)
       },
-      write: (bytes, position) => { write(file, bytes, position) },
-      flush: () => { file.unflushed = [] },
-      writeDurably: (bytes, position, durable) => { this.#writeDurably(file, bytes, position, durable) },
+      write: (bytes, position) => {
+        write(file, bytes, position)
+      },
+      flush: () => {
+        file.unflushed = []
+      },
+      writeDurably: (bytes, position, durable) => {
+        this.#writeDurably(file, bytes, position, durable)
+      },
       close: () => undefined,
     }
   }
@@ -199,19 +237,27 @@ export class SimulatedDisk implements Disk {
     this.#files.set(name, { data: data.slice(), unflushed: [], lost: [] })
   }
 
-  create(name: string, data: Uint8Array, bytes: number, created: (error: unknown, file: DiskFile | null) => void): void {
+  create(
+    name: string,
+    data: Uint8Array,
+    bytes: number,
+    created: (error: unknown, file: DiskFile | null) => void,
+  ): void {
     let isMade = false
-    this.#do(() => {
-      const used = [...this.#files.values()].reduce((sum, file) => sum + file.data.length, 0)
-      if (this.isFull || used + bytes > this.#plan.capacityBytes) return
-      const whole = new Uint8Array(bytes)
-      whole.set(data)
-      this.replace(name, whole)
-      isMade = true
-    }, () => {
-      if (isMade) created(null, this.open(name))
-      else created(new Error('ENOSPC'), null)
-    })
+    this.#do(
+      () => {
+        const used = [...this.#files.values()].reduce((sum, file) => sum + file.data.length, 0)
+        if (this.isFull || used + bytes > this.#plan.capacityBytes) return
+        const whole = new Uint8Array(bytes)
+        whole.set(data)
+        this.replace(name, whole)
+        isMade = true
+      },
+      () => {
+        if (isMade) created(null, this.open(name))
+        else created(new Error('ENOSPC'), null)
+      },
+    )
   }
 
   remove(name: string): void {
@@ -219,7 +265,9 @@ export class SimulatedDisk implements Disk {
   }
 
   removeAside(name: string, ended: () => void): void {
-    this.#do(() => { this.remove(name) }, ended)
+    this.#do(() => {
+      this.remove(name)
+    }, ended)
   }
 
   soon(run: () => void): void {
@@ -245,7 +293,12 @@ export class SimulatedDisk implements Disk {
 
   #flushedAtMs(): number {
     const { flushMinMs, flushMeanMs } = this.#plan
-    return quantise(Math.max(this.#nowMs() + flushMinMs + exponential(this.#random, Math.max(0, flushMeanMs - flushMinMs)), this.stalledUntilMs))
+    return quantise(
+      Math.max(
+        this.#nowMs() + flushMinMs + exponential(this.#random, Math.max(0, flushMeanMs - flushMinMs)),
+        this.stalledUntilMs,
+      ),
+    )
   }
 
   #writeDurably(file: File, data: Uint8Array, position: number, durable: (error: unknown) => void): void {
@@ -307,7 +360,10 @@ export class SimulatedDisk implements Disk {
     if (place === undefined) return
     this.isMisdirectingNext = false
     this.#onStruck('misdirected-write')
-    place.data.set(data.subarray(0, sectorBytes), this.#random.integer(0, Math.floor(place.end / sectorBytes)) * sectorBytes)
+    place.data.set(
+      data.subarray(0, sectorBytes),
+      this.#random.integer(0, Math.floor(place.end / sectorBytes)) * sectorBytes,
+    )
   }
 
   /** Of the sectors of a write only some are on the medium; the others are as they were. */

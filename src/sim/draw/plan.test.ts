@@ -17,16 +17,25 @@ describe('drawn plans', () => {
       for (const fault of plan.faults) kinds.add(fault.kind)
     }
     expect([...kinds].sort()).toEqual([...FAULT_KINDS].sort())
-    expect([...profiles].sort()).toEqual(possibleProfiles('raft').filter((profile) => traitsOf(profile).weight !== undefined).sort())
+    expect([...profiles].sort()).toEqual(
+      possibleProfiles('raft')
+        .filter((profile) => traitsOf(profile).weight !== undefined)
+        .sort(),
+    )
   })
 
   it.each(PROTOCOLS)('of %s damage and let lie no more than it tolerates', (protocol) => {
-    for (const plan of [undefined, ...possibleProfiles(protocol).filter((profile) => traitsOf(profile).weight === undefined)].flatMap((profile) => seeds.map((seed) => drawPlan(protocol, seed, profile === undefined ? {} : { profile })))) {
+    for (const plan of [
+      undefined,
+      ...possibleProfiles(protocol).filter((profile) => traitsOf(profile).weight === undefined),
+    ].flatMap((profile) => seeds.map((seed) => drawPlan(protocol, seed, profile === undefined ? {} : { profile })))) {
       const { nodes, byzantine, faults, options } = plan
       const bad = new Set(byzantine.map((each) => each.node))
-      for (const fault of faults) if (fault.kind === 'bit-rot' || fault.kind === 'misdirected-write') bad.add(fault.node)
+      for (const fault of faults)
+        if (fault.kind === 'bit-rot' || fault.kind === 'misdirected-write') bad.add(fault.node)
       expect(bad.size).toBeLessThanOrEqual(adapterOf(protocol).faultsMax(nodes))
-      if (options.readMode === 'lease' && !adapterOf(protocol).isLeaderless) expect(faults.some((fault) => fault.kind === 'pause' || fault.kind === 'clock-jump')).toBe(false)
+      if (options.readMode === 'lease' && !adapterOf(protocol).isLeaderless)
+        expect(faults.some((fault) => fault.kind === 'pause' || fault.kind === 'clock-jump')).toBe(false)
     }
   })
 

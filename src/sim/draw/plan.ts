@@ -25,41 +25,88 @@ export function drawPlan(protocol: ProtocolName, seed: number, asked: PlanOverri
   const profile = asked.profile ?? drawnProfile
   const { nodes, spares } = { ...drawSize(protocol, profile, seed), ...definedOf(asked, 'nodes', 'spares') }
   const all = Array.from({ length: nodes + spares }, (_, i) => `n${i + 1}`)
-  const drawn = { ...drawTiming(protocol, seed), options: drawOptions(profile, seed), disk: drawDisk(profile, seed), workload: drawWorkload(profile, seed) }
+  const drawn = {
+    ...drawTiming(protocol, seed),
+    options: drawOptions(profile, seed),
+    disk: drawDisk(profile, seed),
+    workload: drawWorkload(profile, seed),
+  }
   const settings = isStore(protocol) && profile === 'reads' ? racingSettings : traitsOf(profile).settings
   const overrides = { ...settings?.(drawn, all, streamOf(seed, `draw ${profile} settings`)), ...asked }
   const durationMs = overrides.durationMs ?? DURATIONS_MS[random.integer(0, DURATIONS_MS.length)] ?? DURATION_MS
-  const { timing, synchrony, network, turnMs } = { ...drawn, ...definedOf(overrides, 'timing', 'synchrony', 'network', 'turnMs') }
-  const options = overrides.options ?? (CONFIGURED.includes(protocol) ? { ...drawn.options, readMode: 'index' } : drawn.options)
+  const { timing, synchrony, network, turnMs } = {
+    ...drawn,
+    ...definedOf(overrides, 'timing', 'synchrony', 'network', 'turnMs'),
+  }
+  const options =
+    overrides.options ?? (CONFIGURED.includes(protocol) ? { ...drawn.options, readMode: 'index' } : drawn.options)
   const ids = all.slice(0, nodes)
   const faultsMax = adapterOf(protocol).faultsMax(nodes)
   const byzantine = overrides.byzantine ?? drawByzantine(protocol, profile, ids, faultsMax, durationMs, seed)
   const liars = [...new Set(byzantine.map((each) => each.node))]
   const electionMs = timing.electionTicks * timing.tickMs
   const damageMax = traitsOf(profile).isUndamaged ? 0 : Math.max(0, faultsMax - liars.length)
-  const faults = overrides.faults ?? drawSchedule({
-    protocol, profile, ids, spares: all.slice(nodes), durationMs, electionMs, delayMs: network.delay.meanMs, damageMax, liars, isLeased: options.readMode === 'lease', seed,
-  })
+  const faults =
+    overrides.faults ??
+    drawSchedule({
+      protocol,
+      profile,
+      ids,
+      spares: all.slice(nodes),
+      durationMs,
+      electionMs,
+      delayMs: network.delay.meanMs,
+      damageMax,
+      liars,
+      isLeased: options.readMode === 'lease',
+      seed,
+    })
   const plan: SimulationPlan = {
-    version: PLAN_VERSION, protocol, profile, seed, nodes, spares, durationMs,
+    version: PLAN_VERSION,
+    protocol,
+    profile,
+    seed,
+    nodes,
+    spares,
+    durationMs,
     livenessMs: overrides.livenessMs ?? LIVENESS_ELECTIONS * 2 * electionMs * 1.5,
-    timing, synchrony, turnMs, network, disk: overrides.disk ?? drawn.disk,
+    timing,
+    synchrony,
+    turnMs,
+    network,
+    disk: overrides.disk ?? drawn.disk,
     clocks: overrides.clocks ?? drawClocks(all, options, timing.tickMs, seed),
     workload: overrides.workload ?? drawn.workload,
     ...definedOf(overrides, 'rest'),
-    options, byzantine, faults: [...faults].sort((one, other) => one.atMs - other.atMs),
+    options,
+    byzantine,
+    faults: [...faults].sort((one, other) => one.atMs - other.atMs),
   }
   if (CONFIGURED.includes(protocol)) return withConfiguration(plan, overrides.configuration)
-  return isStore(protocol) ? { ...plan, store: overrides.store ?? drawStore(protocol, profile, nodes, seed), faults: plan.faults.map(withStoreMoment) } : plan
+  return isStore(protocol)
+    ? {
+        ...plan,
+        store: overrides.store ?? drawStore(protocol, profile, nodes, seed),
+        faults: plan.faults.map(withStoreMoment),
+      }
+    : plan
 }
 
 /** What a seed aims at by itself. */
 function drawProfile(protocol: ProtocolName, random: Random): Profile {
-  const weights = possibleProfiles(protocol).map((profile) => ({ profile, weight: traitsOf(profile).weight ?? (isStore(protocol) || CONFIGURED.includes(protocol) ? NIGHTLY_WEIGHT : 0) }))
+  const weights = possibleProfiles(protocol).map((profile) => ({
+    profile,
+    weight: traitsOf(profile).weight ?? (isStore(protocol) || CONFIGURED.includes(protocol) ? NIGHTLY_WEIGHT : 0),
+  }))
   let draw = random.next() * weights.reduce((sum, { weight }) => sum + weight, 0)
   return weights.find(({ weight }) => (draw -= weight) < 0)?.profile ?? 'mixed'
 }
 
-function definedOf<Name extends keyof PlanOverrides>(overrides: PlanOverrides, ...names: readonly Name[]): { [Key in Name]?: Exclude<PlanOverrides[Key], undefined> } {
-  return Object.fromEntries(names.flatMap((name) => (overrides[name] === undefined ? [] : [[name, overrides[name]]]))) as { [Key in Name]?: Exclude<PlanOverrides[Key], undefined> }
+function definedOf<Name extends keyof PlanOverrides>(
+  overrides: PlanOverrides,
+  ...names: readonly Name[]
+): { [Key in Name]?: Exclude<PlanOverrides[Key], undefined> } {
+  return Object.fromEntries(
+    names.flatMap((name) => (overrides[name] === undefined ? [] : [[name, overrides[name]]])),
+  ) as { [Key in Name]?: Exclude<PlanOverrides[Key], undefined> }
 }

@@ -1,7 +1,8 @@
 /**
- * States of a cluster as short tuples of numbers: for each seat the state of its node and the set of messages that may reach it, then what
- * is used up of proposals, crashes and beats. The network loses, delays, doubles and changes the order of messages: what was said may
- * arrive at any time, any number of times, or never. So that what costs nothing is said at once: see `#close`.
+ * States of a cluster as short tuples of numbers: for each seat the state of its node and the set of messages that may
+ * reach it, then what is used up of proposals, crashes and beats. The network loses, delays, doubles and changes the
+ * order of messages: what was said may arrive at any time, any number of times, or never. So that what costs nothing is
+ * said at once: see `#close`.
  */
 import { assert, present } from '../../core/base'
 import type { ProtocolMachine } from '../../core/machine'
@@ -84,7 +85,9 @@ export class Cluster<Machine extends ProtocolMachine> {
     this.nodes = new NodeStates(subject, this.ids, renamings, this.messages, scope)
     this.naming = new Naming(renamings, this.seats.length, this.nodes, this.sets)
     this.width = 2 * this.seats.length + 1
-    this.#isHeard = this.seats.flatMap((_, from) => [...this.seats.keys()].map((to) => areLinked(scope.links, this.#idAt(from), this.#idAt(to))))
+    this.#isHeard = this.seats.flatMap((_, from) =>
+      [...this.seats.keys()].map((to) => areLinked(scope.links, this.#idAt(from), this.#idAt(to))),
+    )
     this.#next = new Int32Array(this.width)
   }
 
@@ -92,8 +95,10 @@ export class Cluster<Machine extends ProtocolMachine> {
   #keepsScope(order: readonly number[]): boolean {
     const of = (id: string): string => this.ids[order[this.ids.indexOf(id)] as number] ?? ''
     const { candidates, links } = this.#scope
-    return (candidates?.every((id) => candidates.includes(of(id))) ?? true) &&
+    return (
+      (candidates?.every((id) => candidates.includes(of(id))) ?? true) &&
       (links?.every(([one, other]) => areLinked(links, of(one), of(other))) ?? true)
+    )
   }
 
   start(): Int32Array {
@@ -113,17 +118,24 @@ export class Cluster<Machine extends ProtocolMachine> {
 
   #usedIn(state: Int32Array): { proposals: number; crashes: number; beats: number } {
     const used = state[this.width - 1] as number
-    return { proposals: used % USED_MAX, crashes: Math.floor(used / USED_MAX) % USED_MAX, beats: Math.floor(used / USED_MAX / USED_MAX) }
+    return {
+      proposals: used % USED_MAX,
+      crashes: Math.floor(used / USED_MAX) % USED_MAX,
+      beats: Math.floor(used / USED_MAX / USED_MAX),
+    }
   }
 
-  /** What is used up in `state`, and all that more could be in the scope, as it stands in a state; the first is its own. */
+  /**
+   * What is used up in `state`, and all that more could be in the scope, as it stands in a state; the first is its own.
+   */
   usedUpFrom(state: Int32Array): readonly number[] {
     const used = state[this.width - 1] as number
     const known = this.#usedUp.get(used)
     if (known) return known
     const { proposals, crashes, beats } = this.#usedIn(state)
     const more: number[] = []
-    for (let b = beats; b <= this.#scope.beatsMax; b++) for (let c = crashes; c <= this.#scope.crashesMax; c++) more.push(proposals + (c + b * USED_MAX) * USED_MAX)
+    for (let b = beats; b <= this.#scope.beatsMax; b++)
+      for (let c = crashes; c <= this.#scope.crashesMax; c++) more.push(proposals + (c + b * USED_MAX) * USED_MAX)
     this.#usedUp.set(used, more)
     return more
   }
@@ -146,8 +158,9 @@ export class Cluster<Machine extends ProtocolMachine> {
   }
 
   /**
-   * Says all that members answer without changing. It uses nothing up and takes no way from anyone, so that it may as well be said at once. Then
-   * what means nothing any more to those who have answered it, and who are in the last term, is dropped. `told` hears of each answer.
+   * Says all that members answer without changing. It uses nothing up and takes no way from anyone, so that it may as
+   * well be said at once. Then what means nothing any more to those who have answered it, and who are in the last term,
+   * is dropped. `told` hears of each answer.
    */
   #close(state: Int32Array, told?: (answer: Words) => void): void {
     const count = this.seats.length
@@ -165,13 +178,18 @@ export class Cluster<Machine extends ProtocolMachine> {
     }
     for (let seat = 0; seat < count; seat++) {
       const { epoch } = this.nodeAt(state, seat)
-      if (epoch === this.#scope.termsMax) state[count + seat] = this.sets.unanswered(state[count + seat] as number, epoch)
+      if (epoch === this.#scope.termsMax)
+        state[count + seat] = this.sets.unanswered(state[count + seat] as number, epoch)
     }
   }
 
   /** Looked for once. */
   #hearingAt(number: number, set: number): Hearing {
-    const index = this.#hearingOf.get(number, set, () => this.#hearings.push(this.#hearing(this.nodes.get(number), set)) - 1)
+    const index = this.#hearingOf.get(
+      number,
+      set,
+      () => this.#hearings.push(this.#hearing(this.nodes.get(number), set)) - 1,
+    )
     return this.#hearings[index] as Hearing
   }
 
@@ -184,7 +202,8 @@ export class Cluster<Machine extends ProtocolMachine> {
       const isAnswer = move.after === node && move.broken === null
       if (!isAnswer || (!this.#isReduced && move.sent.length > 0)) steps.push({ message, isLost: false, move })
       else if (move.sent.length > 0) answers.push({ message, said: move.sent })
-      if (move.hasWritten && crashesMax > 0) steps.push({ message, isLost: true, move: this.nodes.deliver(node, message, true) })
+      if (move.hasWritten && crashesMax > 0)
+        steps.push({ message, isLost: true, move: this.nodes.deliver(node, message, true) })
     }
     return { answers, steps: steps.filter(({ move }) => move.broken !== null || move.after.epoch <= termsMax) }
   }
@@ -213,14 +232,25 @@ export class Cluster<Machine extends ProtocolMachine> {
       this.#visit(state, { seat, heard: null, used, move, words: () => words }, visit)
       if (!move.hasWritten || crashes >= crashesMax) return
       const lost = this.nodes.take(node, what, true)
-      this.#visit(state, { seat, heard: null, used: used + USED_MAX, move: lost, words: () => `${words}${LOST_WORDS}` }, visit)
+      this.#visit(
+        state,
+        { seat, heard: null, used: used + USED_MAX, move: lost, words: () => `${words}${LOST_WORDS}` },
+        visit,
+      )
     }
-    if (!node.isLeader && node.epoch < termsMax && (candidates?.includes(this.ids[node.member] as string) ?? true)) input({ kind: 'timeout' }, 0, `${id} stands`)
-    if (node.isLeader && proposals < proposalsMax) input({ kind: 'propose', number: proposals + 1 }, 1, `${id} is asked for c${proposals + 1}`)
-    if (node.isLeader && beats < beatsMax) input({ kind: 'beat' }, USED_MAX * USED_MAX, `${id} lets a heartbeat interval pass`)
+    if (!node.isLeader && node.epoch < termsMax && (candidates?.includes(this.ids[node.member] as string) ?? true))
+      input({ kind: 'timeout' }, 0, `${id} stands`)
+    if (node.isLeader && proposals < proposalsMax)
+      input({ kind: 'propose', number: proposals + 1 }, 1, `${id} is asked for c${proposals + 1}`)
+    if (node.isLeader && beats < beatsMax)
+      input({ kind: 'beat' }, USED_MAX * USED_MAX, `${id} lets a heartbeat interval pass`)
     if (crashes < crashesMax) {
       const move = this.nodes.take(node, { kind: 'crash' }, false)
-      this.#visit(state, { seat, heard: null, used: USED_MAX, move, words: () => `${id} crashes and starts again` }, visit)
+      this.#visit(
+        state,
+        { seat, heard: null, used: USED_MAX, move, words: () => `${id} crashes and starts again` },
+        visit,
+      )
     }
   }
 
@@ -236,13 +266,21 @@ export class Cluster<Machine extends ProtocolMachine> {
   }
 
   #visit(state: Int32Array, step: Step, visit: (move: Move) => void): void {
-    const { seat, move: { after, sent, broken } } = step
+    const {
+      seat,
+      move: { after, sent, broken },
+    } = step
     const before = state[seat] as number
     const isOutside = after.epoch > this.#scope.termsMax || (after.number === before && sent.length === 0)
     if (isOutside && broken === null) return
     const next = this.#next
     this.#take(state, step, next)
-    if (after.number === before && broken === null && next.every((value, i) => value === state[i] || i === this.width - 1)) return
+    if (
+      after.number === before &&
+      broken === null &&
+      next.every((value, i) => value === state[i] || i === this.width - 1)
+    )
+      return
     this.#close(next)
     visit({ seat, state: next, broken: this.isHonest(seat) ? broken : null, words: () => this.#wordsOf(state, step) })
   }
@@ -257,7 +295,11 @@ export class Cluster<Machine extends ProtocolMachine> {
   }
 
   #wordsOf(state: Int32Array, step: Step): Words[] {
-    const { seat, heard, move: { sent } } = step
+    const {
+      seat,
+      heard,
+      move: { sent },
+    } = step
     const told: Words[] = [{ seat, heard, said: sent, words: step.words() }]
     const after = state.slice()
     this.#take(state, step, after)

@@ -1,6 +1,7 @@
 /**
- * States that no other one makes needless. One covers another where its nodes are the same and at least as much was said: what was said may be
- * heard or not, so that every way on from the covered state is one from the covering one, and leads to a state that is covered again.
+ * States that no other one makes needless. One covers another where its nodes are the same and at least as much was
+ * said: what was said may be heard or not, so that every way on from the covered state is one from the covering one,
+ * and leads to a state that is covered again.
  */
 import { grown, Tuples } from '../../core/base'
 import type { MessageSets } from './messages'
@@ -91,15 +92,19 @@ export class Covering {
 
   #isWithin(said: Int32Array, entry: number): boolean {
     const from = entry * this.#width + 2
-    for (let seat = 0; seat < this.#seats; seat++) if (!this.#sets.mayBeWithin(said[seat] as number, this.#entries[from + seat] as number)) return false
-    for (let seat = 0; seat < this.#seats; seat++) if (!this.#sets.isWithin(said[seat] as number, this.#entries[from + seat] as number)) return false
+    for (let seat = 0; seat < this.#seats; seat++)
+      if (!this.#sets.mayBeWithin(said[seat] as number, this.#entries[from + seat] as number)) return false
+    for (let seat = 0; seat < this.#seats; seat++)
+      if (!this.#sets.isWithin(said[seat] as number, this.#entries[from + seat] as number)) return false
     return true
   }
 
   #holds(said: Int32Array, entry: number): boolean {
     const from = entry * this.#width + 2
-    for (let seat = 0; seat < this.#seats; seat++) if (!this.#sets.mayBeWithin(this.#entries[from + seat] as number, said[seat] as number)) return false
-    for (let seat = 0; seat < this.#seats; seat++) if (!this.#sets.isWithin(this.#entries[from + seat] as number, said[seat] as number)) return false
+    for (let seat = 0; seat < this.#seats; seat++)
+      if (!this.#sets.mayBeWithin(this.#entries[from + seat] as number, said[seat] as number)) return false
+    for (let seat = 0; seat < this.#seats; seat++)
+      if (!this.#sets.isWithin(this.#entries[from + seat] as number, said[seat] as number)) return false
     return true
   }
 }

@@ -31,7 +31,10 @@ class Search<Machine extends ProtocolMachine> {
   readonly #covering: Covering
   readonly #isCoveringAll: boolean
   readonly #isByProgress: boolean
-  /** By number: each state, the one from which it was reached, and whether another one of its level or of one before makes it needless. */
+  /**
+   * By number: each state, the one from which it was reached, and whether another one of its level or of one before
+   * makes it needless.
+   */
   #states: Int32Array
   #parents = new Int32Array(FIRST_CAPACITY)
   #steps = new Int32Array(FIRST_CAPACITY)
@@ -54,7 +57,9 @@ class Search<Machine extends ProtocolMachine> {
     this.#cluster = new Cluster(options.subject, options.scope, without)
     const { width, seats, sets } = this.#cluster
     // Without covering all that was said is part of the key.
-    this.#covering = this.#isCoveringAll ? new Covering(seats.length + 1, seats.length, sets) : new Covering(width, 0, sets)
+    this.#covering = this.#isCoveringAll
+      ? new Covering(seats.length + 1, seats.length, sets)
+      : new Covering(width, 0, sets)
     this.#states = new Int32Array(FIRST_CAPACITY * width)
     this.#key = new Int32Array(width)
     this.#said = new Int32Array(seats.length)
@@ -67,7 +72,10 @@ class Search<Machine extends ProtocolMachine> {
     let isStopped = false
     let taken = 0
     for (let at = this.#agenda.take(); at !== null; at = this.#violation ? null : this.#agenda.take()) {
-      if (this.#count >= scope.statesMax || (taken++ % PROGRESS_STATES === 0 && onProgress?.(this.#count, this.#agenda.level) === true)) {
+      if (
+        this.#count >= scope.statesMax ||
+        (taken++ % PROGRESS_STATES === 0 && onProgress?.(this.#count, this.#agenda.level) === true)
+      ) {
         isStopped = true
         break
       }
@@ -75,9 +83,17 @@ class Search<Machine extends ProtocolMachine> {
     }
     const violation = this.#violation && this.#told(this.#violation)
     return {
-      states: this.#count, transitions: this.#transitions, nodeStates: cluster.nodes.all.length, nodeSteps: cluster.nodes.steps,
-      messages: cluster.messages.all.length, depth: isStopped ? (this.#isByProgress ? 0 : this.#agenda.level) : this.#longest, isComplete: !isStopped && !violation, renamings: cluster.naming.renamings.length,
-      met: this.#met, violation, audit: isAudited === true ? cluster.nodes.audit() : null,
+      states: this.#count,
+      transitions: this.#transitions,
+      nodeStates: cluster.nodes.all.length,
+      nodeSteps: cluster.nodes.steps,
+      messages: cluster.messages.all.length,
+      depth: isStopped ? (this.#isByProgress ? 0 : this.#agenda.level) : this.#longest,
+      isComplete: !isStopped && !violation,
+      renamings: cluster.naming.renamings.length,
+      met: this.#met,
+      violation,
+      audit: isAudited === true ? cluster.nodes.audit() : null,
     }
   }
 
@@ -194,9 +210,18 @@ class Search<Machine extends ProtocolMachine> {
   }
 
   /** The actions on the way there, found again from state to state. */
-  #told({ broken, from, words }: { readonly broken: Broken; readonly from: number; readonly words: readonly Words[] }): ExploredViolation {
+  #told({
+    broken,
+    from,
+    words,
+  }: {
+    readonly broken: Broken
+    readonly from: number
+    readonly words: readonly Words[]
+  }): ExploredViolation {
     const steps = [words]
-    for (let at = from; (this.#parents[at] as number) >= 0; at = this.#parents[at] as number) steps.push(this.#wordsOf(at))
+    for (let at = from; (this.#parents[at] as number) >= 0; at = this.#parents[at] as number)
+      steps.push(this.#wordsOf(at))
     return { ...broken, path: toldIn(steps.reverse(), this.#cluster) }
   }
 

@@ -113,18 +113,31 @@ export class MessageSets {
 
   /** Without what one in `epoch` ignores for ever. */
   unspent(set: number, epoch: number, isCandidate: boolean): number {
-    return this.#without.get(set, epoch * 2 + (isCandidate ? 1 : 0), () => this.#of(this.get(set).filter((number) => {
-      const { spent } = this.#messages.get(number)
-      return spent === null || spent.isAnswered || epoch < spent.epoch || (epoch === spent.epoch && (isCandidate || !spent.isForCandidates))
-    })))
+    return this.#without.get(set, epoch * 2 + (isCandidate ? 1 : 0), () =>
+      this.#of(
+        this.get(set).filter((number) => {
+          const { spent } = this.#messages.get(number)
+          return (
+            spent === null ||
+            spent.isAnswered ||
+            epoch < spent.epoch ||
+            (epoch === spent.epoch && (isCandidate || !spent.isForCandidates))
+          )
+        }),
+      ),
+    )
   }
 
   /** Without what one in `epoch`, which is the last one, has answered for ever. */
   unanswered(set: number, epoch: number): number {
-    return this.#unanswered.get(set, epoch, () => this.#of(this.get(set).filter((number) => {
-      const { spent } = this.#messages.get(number)
-      return spent === null || !spent.isAnswered || epoch <= spent.epoch
-    })))
+    return this.#unanswered.get(set, epoch, () =>
+      this.#of(
+        this.get(set).filter((number) => {
+          const { spent } = this.#messages.get(number)
+          return spent === null || !spent.isAnswered || epoch <= spent.epoch
+        }),
+      ),
+    )
   }
 
   renamed(renaming: number, set: number): number {
@@ -132,7 +145,11 @@ export class MessageSets {
     const row = this.#renamed[renaming] as number[]
     const known = row[set] ?? NOT_YET
     if (known !== NOT_YET) return known
-    const result = this.#of(this.get(set).map((number) => this.#messages.renamed(renaming, number)).sort())
+    const result = this.#of(
+      this.get(set)
+        .map((number) => this.#messages.renamed(renaming, number))
+        .sort(),
+    )
     row[set] = result
     return result
   }

@@ -1,6 +1,6 @@
 /**
- * Names of states. Where members are equal but for their names, those that differ by a permutation of members have the same: the smallest
- * under all of them. What was said is no part of it: see covering.ts.
+ * Names of states. Where members are equal but for their names, those that differ by a permutation of members have the
+ * same: the smallest under all of them. What was said is no part of it: see covering.ts.
  */
 import type { MessageSets } from './messages'
 import type { NodeState } from './invariants'
@@ -30,7 +30,10 @@ export class Naming {
     this.#candidate = new Int32Array(seats)
   }
 
-  /** The smallest name of the nodes under all renamings. With a crash ahead they are told apart also by what it would leave. */
+  /**
+   * The smallest name of the nodes under all renamings. With a crash ahead they are told apart also by what it would
+   * leave.
+   */
   nameInto(state: Int32Array, isCrashLeft: boolean, name: Int32Array): void {
     this.#best.length = 0
     for (let r = 0; r < this.renamings.length; r++) {
@@ -53,7 +56,8 @@ export class Naming {
   saidInto(state: Int32Array, way: number, said: Int32Array): void {
     const renaming = this.#best[way] as number
     const order = this.renamings[renaming] as Renaming
-    for (let seat = 0; seat < this.#seats; seat++) said[order[seat] ?? seat] = this.#sets.renamed(renaming, state[this.#seats + seat] as number)
+    for (let seat = 0; seat < this.#seats; seat++)
+      said[order[seat] ?? seat] = this.#sets.renamed(renaming, state[this.#seats + seat] as number)
   }
 
   /** All names of the nodes, in full: the same in every search. */
@@ -83,7 +87,11 @@ export class Naming {
 }
 
 /** The identity first, and where it is sound all others that `keepsScope` lets pass. */
-export function renamingsOf(ids: readonly string[], isSymmetric: boolean, keepsScope: (order: Renaming) => boolean): Renaming[] {
+export function renamingsOf(
+  ids: readonly string[],
+  isSymmetric: boolean,
+  keepsScope: (order: Renaming) => boolean,
+): Renaming[] {
   const identity = [...ids.keys()]
   return isSymmetric ? ordersOf(identity).filter(keepsScope) : [identity]
 }

@@ -1,6 +1,14 @@
 /** One node run from its first start through a history, with its disk. */
 import { assert, present, utf8Encode, type Random } from '../../core/base'
-import type { Frame, LogRecord, MachineConfig, MachineLimits, ProtocolMachine, RecoveredRecord, SnapshotSource } from '../../core/machine'
+import type {
+  Frame,
+  LogRecord,
+  MachineConfig,
+  MachineLimits,
+  ProtocolMachine,
+  RecoveredRecord,
+  SnapshotSource,
+} from '../../core/machine'
 import type { Subject } from './types'
 
 export type NodeInput =
@@ -20,8 +28,17 @@ export interface NodeStep {
 
 /** Far more than a search fills: fingerprints do not say how near a limit is. */
 const LIMITS: MachineLimits = {
-  commandBytesMax: 1024, readsWaitingMax: 16, appendBytesMax: 1 << 16, inflightMessagesMax: 64, inflightBytesMax: 1 << 16, uncommittedBytesMax: 1 << 16,
-  logWindowBytesMax: 1 << 20, applyBytesMax: 1 << 16, trailingEntriesMax: 64, snapshotChunkBytes: 1024, snapshotBytesMax: 4096,
+  commandBytesMax: 1024,
+  readsWaitingMax: 16,
+  appendBytesMax: 1 << 16,
+  inflightMessagesMax: 64,
+  inflightBytesMax: 1 << 16,
+  uncommittedBytesMax: 1 << 16,
+  logWindowBytesMax: 1 << 20,
+  applyBytesMax: 1 << 16,
+  trailingEntriesMax: 64,
+  snapshotChunkBytes: 1024,
+  snapshotBytesMax: 4096,
 }
 /** Terms and proposals of a scope at most: no log fills a window then. */
 export const PLACES_MAX = 16
@@ -53,9 +70,14 @@ export class NodeRun<Machine extends ProtocolMachine> {
     this.#subject = subject
     this.#ids = ids
     this.#config = {
-      groupId: 'g', nodeId, members: ids.map((id) => ({ id, name: id, address: id, voter: true })),
+      groupId: 'g',
+      nodeId,
+      members: ids.map((id) => ({ id, name: id, address: id, voter: true })),
       timing: { tickMs: 1, electionTicks: subject.electionTicks, heartbeatTicks: HEARTBEAT_TICKS },
-      random: LAST, storage: { read: (location) => present(this.#records[location], 'a location is of a record') }, snapshots: NO_SNAPSHOTS, limits: LIMITS,
+      random: LAST,
+      storage: { read: (location) => present(this.#records[location], 'a location is of a record') },
+      snapshots: NO_SNAPSHOTS,
+      limits: LIMITS,
     }
     this.machine = this.#open()
     this.#awake()
@@ -82,11 +104,20 @@ export class NodeRun<Machine extends ProtocolMachine> {
     this.hasWritten = false
     this.hasRefused = false
     switch (input.kind) {
-      case 'deliver': this.machine.receive(input.from, input.bytes); break
-      case 'timeout': this.#timeOut(); break
-      case 'beat': for (let i = 0; i < HEARTBEAT_TICKS; i++) this.machine.tick(); break
-      case 'propose': this.machine.propose([utf8Encode(`c${input.number}`)], [++this.#token]); break
-      case 'crash': break
+      case 'deliver':
+        this.machine.receive(input.from, input.bytes)
+        break
+      case 'timeout':
+        this.#timeOut()
+        break
+      case 'beat':
+        for (let i = 0; i < HEARTBEAT_TICKS; i++) this.machine.tick()
+        break
+      case 'propose':
+        this.machine.propose([utf8Encode(`c${input.number}`)], [++this.#token])
+        break
+      case 'crash':
+        break
     }
     this.#drain(isLost)
     if (isLost || input.kind === 'crash') {
@@ -132,8 +163,8 @@ export class NodeRun<Machine extends ProtocolMachine> {
   }
 
   /**
-   * As the driver does: takes effects once after every input and every write, and then until there are none. Where `isLost`, no write
-   * becomes durable, and what waits for one is never said.
+   * As the driver does: takes effects once after every input and every write, and then until there are none. Where
+   * `isLost`, no write becomes durable, and what waits for one is never said.
    */
   #drain(isLost: boolean): void {
     for (let turns = 0, isDue = true; isDue; turns++) {
@@ -150,7 +181,11 @@ export class NodeRun<Machine extends ProtocolMachine> {
       if (isLost) return
       const first = this.#records.length
       this.#records.push(...persist.records)
-      if (persist.records.length > 0) this.machine.located(persist.completion, persist.records.map((_, i) => first + i))
+      if (persist.records.length > 0)
+        this.machine.located(
+          persist.completion,
+          persist.records.map((_, i) => first + i),
+        )
       this.sent.push(...persist.thenSend)
       this.machine.persisted(persist.completion)
     }

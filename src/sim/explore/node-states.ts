@@ -1,4 +1,7 @@
-/** States of single nodes and the steps between them: each step is run once, however many states of the cluster it is part of. */
+/**
+ * States of single nodes and the steps between them: each step is run once, however many states of the cluster it is
+ * part of.
+ */
 import { AssertionError, present, toHex } from '../../core/base'
 import type { ProtocolMachine } from '../../core/machine'
 import { contradiction, lostEntry, lostEpoch, type Broken, type NodeState } from './invariants'
@@ -51,7 +54,13 @@ export class NodeStates<Machine extends ProtocolMachine> {
   readonly #heights: number[] = []
   readonly #nexts: number[][] = []
 
-  constructor(subject: Subject<Machine>, ids: readonly string[], renamings: readonly (readonly number[])[], messages: Messages, scope: ExploreScope) {
+  constructor(
+    subject: Subject<Machine>,
+    ids: readonly string[],
+    renamings: readonly (readonly number[])[],
+    messages: Messages,
+    scope: ExploreScope,
+  ) {
     this.#subject = subject
     this.#ids = ids
     this.#messages = messages
@@ -67,7 +76,7 @@ export class NodeStates<Machine extends ProtocolMachine> {
 
   /** A way from one to the other was found. */
   #raise(from: number, to: number): void {
-    (this.#nexts[from] ??= []).push(to)
+    ;(this.#nexts[from] ??= []).push(to)
     const raised = [from]
     for (let at = raised.pop(); at !== undefined; at = raised.pop()) {
       const height = (this.#heights[at] as number) + 1
@@ -127,7 +136,12 @@ export class NodeStates<Machine extends ProtocolMachine> {
       run.take(step)
     } catch (error) {
       if (!(error instanceof AssertionError)) throw error
-      return { after: state, sent: [], hasWritten: false, broken: { invariant: 'Assertion', message: `${id} finds broken: ${error.message}.` } }
+      return {
+        after: state,
+        sent: [],
+        hasWritten: false,
+        broken: { invariant: 'Assertion', message: `${id} finds broken: ${error.message}.` },
+      }
     }
     return this.#intern(run, state.member, state, step)
   }
@@ -139,8 +153,8 @@ export class NodeStates<Machine extends ProtocolMachine> {
   }
 
   /**
-   * Takes every step that was taken once more, from the other ways into the state where it begins: if fingerprints hold all that matters, it
-   * leads to the same state and says the same.
+   * Takes every step that was taken once more, from the other ways into the state where it begins: if fingerprints hold
+   * all that matters, it leads to the same state and says the same.
    */
   audit(): Audit {
     const ways = [...this.#ways]
@@ -155,9 +169,16 @@ export class NodeStates<Machine extends ProtocolMachine> {
         run.take(step)
         const again = this.#intern(run, before.member, before, step)
         compared++
-        const isSame = again.after === move.after && again.hasWritten === move.hasWritten && again.sent.length === move.sent.length &&
+        const isSame =
+          again.after === move.after &&
+          again.hasWritten === move.hasWritten &&
+          again.sent.length === move.sent.length &&
           again.sent.every((message) => move.sent.includes(message))
-        if (!isSame) return { compared, difference: `${this.#ids[before.member] ?? ''} in state ${before.number}, ${step.input.kind}${step.isLost ? ', lost' : ''}` }
+        if (!isSame)
+          return {
+            compared,
+            difference: `${this.#ids[before.member] ?? ''} in state ${before.number}, ${step.input.kind}${step.isLost ? ', lost' : ''}`,
+          }
       }
     }
     return { compared, difference: null }
@@ -165,13 +186,17 @@ export class NodeStates<Machine extends ProtocolMachine> {
 
   #intern(run: NodeRun<Machine>, member: number, before: NodeState | null, step: NodeStep | null): NodeMove {
     const status = run.machine.status()
-    const led = status.isLeader && !before?.led.includes(status.term) ? [...(before?.led ?? []), status.term] : (before?.led ?? [])
+    const led =
+      status.isLeader && !before?.led.includes(status.term)
+        ? [...(before?.led ?? []), status.term]
+        : (before?.led ?? [])
     const log = this.#logOf(run.machine)
     const known = log.slice(0, status.committedIndex)
     const id = this.#ids[member] as string
     const epoch = this.#subject.epochOf(status.term)
     const { claims, broken: contradicts } = this.#claimsOf(run, id, before, epoch)
-    const broken = contradicts ?? (before && (lostEpoch(id, before.epoch, epoch) ?? lostEntry(id, before.committed, known)))
+    const broken =
+      contradicts ?? (before && (lostEpoch(id, before.epoch, epoch) ?? lostEntry(id, before.committed, known)))
     const committed = known.length > (before?.committed.length ?? 0) ? known : (before?.committed ?? [])
     const names = this.#namesOf(run, `${led.join('.')}#${committed.join('.')}`, claims)
     const move = { sent: this.#sentBy(run, member), hasWritten: run.hasWritten, broken }
@@ -183,8 +208,20 @@ export class NodeStates<Machine extends ProtocolMachine> {
     }
     if (met) return { ...move, after: met }
     const state: NodeState = {
-      number: this.all.length, member, before, step, isLeader: status.isLeader, isCandidate: status.role === 'candidate', term: status.term,
-      epoch, led, committed, log, claims, names: this.#numbersOf(names.whole), namesBeforeCrash: this.#numbersOf(names.now),
+      number: this.all.length,
+      member,
+      before,
+      step,
+      isLeader: status.isLeader,
+      isCandidate: status.role === 'candidate',
+      term: status.term,
+      epoch,
+      led,
+      committed,
+      log,
+      claims,
+      names: this.#numbersOf(names.whole),
+      namesBeforeCrash: this.#numbersOf(names.now),
     }
     this.all.push(state)
     this.#heights.push(0)
@@ -200,7 +237,12 @@ export class NodeStates<Machine extends ProtocolMachine> {
     return [...sent]
   }
 
-  #claimsOf(run: NodeRun<Machine>, id: string, before: NodeState | null, epoch: number): { claims: readonly Claim[]; broken: Broken | null } {
+  #claimsOf(
+    run: NodeRun<Machine>,
+    id: string,
+    before: NodeState | null,
+    epoch: number,
+  ): { claims: readonly Claim[]; broken: Broken | null } {
     let claims = before?.claims ?? []
     let broken: Broken | null = null
     for (const { to, kind, bytes } of run.sent) {
@@ -213,7 +255,11 @@ export class NodeStates<Machine extends ProtocolMachine> {
   }
 
   /** What the state is told apart by under each renaming: with what a crash would leave, and without. */
-  #namesOf(run: NodeRun<Machine>, seen: string, claims: readonly Claim[]): { now: readonly string[]; whole: readonly string[] } {
+  #namesOf(
+    run: NodeRun<Machine>,
+    seen: string,
+    claims: readonly Claim[],
+  ): { now: readonly string[]; whole: readonly string[] } {
     const { fingerprint } = this.#subject
     const beats = this.#beats
     const isCrashAhead = this.#crashesMax > 0
@@ -221,7 +267,10 @@ export class NodeStates<Machine extends ProtocolMachine> {
     const now: string[] = []
     const whole: string[] = []
     for (const rename of this.#rename) {
-      const said = `#${seen}#${claims.map(({ about, value }) => `${about}=${rename(value)}`).sort().join(',')}`
+      const said = `#${seen}#${claims
+        .map(({ about, value }) => `${about}=${rename(value)}`)
+        .sort()
+        .join(',')}`
       now.push(`${fingerprint(run.machine, rename, { crash: false, beats })}${said}`)
       if (!restarted) continue
       const found = fingerprint(restarted, rename, { crash: this.#crashesMax > 1, beats })

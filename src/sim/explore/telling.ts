@@ -8,8 +8,8 @@ interface Audience {
 }
 
 /**
- * Each step is followed by all answers that could be given then: those of which nothing is heard later are left out. A word that was said
- * before is heard from who said it first.
+ * Each step is followed by all answers that could be given then: those of which nothing is heard later are left out. A
+ * word that was said before is heard from who said it first.
  */
 export function toldIn(steps: readonly (readonly Words[])[], audience: Audience): string[] {
   const said = steps.flatMap((step) => step.map((each, i) => ({ ...each, isAnswer: i > 0 })))

@@ -15,8 +15,9 @@ export interface ExploreScope {
   /** Members that hear each other; all do where it is left out. The second half of a twin is called n1', n2', ... */
   readonly links?: readonly (readonly [string, string])[]
   /**
-   * Members that run twice under one name and key: such a member says one thing to some and another to others, as a liar would, while both
-   * of its halves are correct machines (Bano and others, "Twins", 2020). They are left out of the invariants.
+   * Members that run twice under one name and key: such a member says one thing to some and another to others, as a
+   * liar would, while both of its halves are correct machines (Bano and others, "Twins", 2020). They are left out of
+   * the invariants.
    */
   readonly twins?: readonly string[]
   /** The search stops here and says that it is not complete. */
@@ -53,13 +54,18 @@ export interface Ahead {
   readonly beats: boolean
 }
 
-/** What makes a search small, to be left away: one that finds the same without it says that nothing is lost. See docs/exhaustive.md. */
+/**
+ * What makes a search small, to be left away: one that finds the same without it says that nothing is lost. See
+ * docs/exhaustive.md.
+ */
 export type Reduction = 'symmetry' | 'spent' | 'covering'
 
 /** A machine, and what else makes it take part in a search. */
 export interface Subject<Machine extends ProtocolMachine = ProtocolMachine> {
   readonly protocol: (nodeId: string) => Protocol<Machine>
-  /** All that decides a machine's behaviour in what is ahead but its timers, with every member named through `rename`. */
+  /**
+   * All that decides a machine's behaviour in what is ahead but its timers, with every member named through `rename`.
+   */
   readonly fingerprint: (machine: Machine, rename: (id: string) => string, ahead: Ahead) => string
   /** Members are equal but for their names, and messages carry none: states that differ in names only are one. */
   readonly isSymmetric: boolean
@@ -106,8 +112,16 @@ export interface Explored {
   readonly depth: number
   readonly isComplete: boolean
   readonly renamings: number
-  /** States in which some leader had been elected, something was committed, somebody had crashed: a search that met none proves little. */
-  readonly met: { readonly elected: number; readonly committed: number; readonly crashed: number; readonly secondTerm: number }
+  /**
+   * States in which some leader had been elected, something was committed, somebody had crashed: a search that met none
+   * proves little.
+   */
+  readonly met: {
+    readonly elected: number
+    readonly committed: number
+    readonly crashed: number
+    readonly secondTerm: number
+  }
   readonly violation: ExploredViolation | null
   readonly audit: Audit | null
 }

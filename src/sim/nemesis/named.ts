@@ -2,7 +2,12 @@
 import type { Cluster } from '../cluster'
 import type { FaultEvent, NamedFault } from '../plan'
 
-const KINDS: readonly FaultEvent['kind'][] = ['lying-disk', 'disk-loss', 'memory-flip', 'late'] satisfies NamedFault['kind'][]
+const KINDS: readonly FaultEvent['kind'][] = [
+  'lying-disk',
+  'disk-loss',
+  'memory-flip',
+  'late',
+] satisfies NamedFault['kind'][]
 
 export const isNamed = (fault: FaultEvent): fault is NamedFault => KINDS.includes(fault.kind)
 
@@ -10,7 +15,9 @@ export const isNamed = (fault: FaultEvent): fault is NamedFault => KINDS.include
 export function bringAbout(cluster: Cluster, fault: NamedFault): (() => void) | null {
   if (fault.kind === 'late') {
     cluster.network.late.add(fault)
-    return () => { cluster.network.late.delete(fault) }
+    return () => {
+      cluster.network.late.delete(fault)
+    }
   }
   const node = cluster.nodes.find(({ id }) => id === fault.node)
   if (node?.hasStarted !== true) return null

@@ -9,7 +9,9 @@ type FaultTrace = Extract<TraceEvent, { kind: 'fault-began' | 'fault-ended' }>
 function told(faults: readonly FaultEvent[]): readonly FaultTrace[] {
   const heard: FaultTrace[] = []
   const simulation = new Simulation(drawPlan('raft', 1, { nodes: 3, spares: 0, profile: 'calm', faults }), {
-    onEvent: (event) => { if (event.kind === 'fault-began' || event.kind === 'fault-ended') heard.push(event) },
+    onEvent: (event) => {
+      if (event.kind === 'fault-began' || event.kind === 'fault-ended') heard.push(event)
+    },
   })
   simulation.run()
   return heard
@@ -24,7 +26,10 @@ describe('a fault that strikes whoever leads', () => {
 
   it('names the member that it struck', () => {
     expect(crashed?.text).toBe('n1 crashes')
-    const cut = began?.kind === 'fault-began' && began.what.kind === 'partition' && began.what.shape === 'isolate' ? began.what.node : null
+    const cut =
+      began?.kind === 'fault-began' && began.what.kind === 'partition' && began.what.shape === 'isolate'
+        ? began.what.node
+        : null
     expect(cut).toMatch(/^n[23]$/)
     expect(began?.text).toBe(`${cut} is cut off from all others as soon as something is committed`)
   })

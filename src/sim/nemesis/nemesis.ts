@@ -1,4 +1,6 @@
-/** Brings the plan's faults about, each at its time or when what it waits for has come, and takes them back at theirs. */
+/**
+ * Brings the plan's faults about, each at its time or when what it waits for has come, and takes them back at theirs.
+ */
 import { unreachable } from '../../core/base'
 import type { Cluster } from '../cluster'
 import { Disturbances } from '../network'
@@ -42,7 +44,10 @@ export class Nemesis {
   }
 
   begin(): void {
-    for (const [at, fault] of this.#cluster.plan.faults.entries()) this.#cluster.call(fault.atMs, () => { this.#arrive(fault, at) })
+    for (const [at, fault] of this.#cluster.plan.faults.entries())
+      this.#cluster.call(fault.atMs, () => {
+        this.#arrive(fault, at)
+      })
     this.#poll()
   }
 
@@ -50,7 +55,9 @@ export class Nemesis {
     const cluster = this.#cluster
     if (this.isStopped || !cluster.plan.faults.some((fault) => fault.when !== undefined)) return
     this.#look()
-    cluster.call(cluster.nowMs + cluster.plan.timing.tickMs * LOOK_EVERY_TICKS, () => { this.#poll() })
+    cluster.call(cluster.nowMs + cluster.plan.timing.tickMs * LOOK_EVERY_TICKS, () => {
+      this.#poll()
+    })
   }
 
   #arrive(fault: FaultEvent, at: number): void {
@@ -66,25 +73,37 @@ export class Nemesis {
   #look(): void {
     if (this.#waiting.length === 0) return
     const { nowMs } = this.#cluster
-    const ready = this.#waiting.filter(({ fault, sinceMs }) => nowMs - sinceMs > WAIT_MAX_MS || this.#hasCome(fault.when as Trigger, fault))
+    const ready = this.#waiting.filter(
+      ({ fault, sinceMs }) => nowMs - sinceMs > WAIT_MAX_MS || this.#hasCome(fault.when as Trigger, fault),
+    )
     if (ready.length === 0) return
     this.#waiting = this.#waiting.filter((each) => !ready.includes(each))
     // Not within the step that brought the moment about: the node is in the middle of its turn.
-    for (const { fault, at } of ready) this.#cluster.call(nowMs, () => { if (!this.isStopped) this.#strike(fault, at) })
+    for (const { fault, at } of ready)
+      this.#cluster.call(nowMs, () => {
+        if (!this.isStopped) this.#strike(fault, at)
+      })
   }
 
   #hasCome(trigger: Trigger, fault: FaultEvent): boolean {
     const cluster = this.#cluster
     switch (trigger) {
-      case 'elected': return this.#elections > 0
-      case 'committed': return this.#commits > 0
-      case 'write-in-flight': return 'node' in fault ? this.#node(fault.node)?.disk.isFlushing === true : cluster.nodes.some((node) => node.disk.isFlushing)
+      case 'elected':
+        return this.#elections > 0
+      case 'committed':
+        return this.#commits > 0
+      case 'write-in-flight':
+        return 'node' in fault
+          ? this.#node(fault.node)?.disk.isFlushing === true
+          : cluster.nodes.some((node) => node.disk.isFlushing)
       case 'in-idle':
       case 'in-election':
       case 'in-snapshot':
       case 'in-reconfiguration':
-      case 'in-state-transfer': return this.#canStrike(fault) && trigger === `in-${cluster.phases.occupation.now(cluster.nowMs)}`
-      default: return cluster.phases.holds(trigger, cluster.nowMs)
+      case 'in-state-transfer':
+        return this.#canStrike(fault) && trigger === `in-${cluster.phases.occupation.now(cluster.nowMs)}`
+      default:
+        return cluster.phases.holds(trigger, cluster.nowMs)
     }
   }
 
@@ -103,7 +122,9 @@ export class Nemesis {
     if (fault.kind === 'change-members') this.#look()
     if (!('untilMs' in fault)) return
     this.#active.set(at, { undo, fault })
-    cluster.call(nowMs + Math.max(0, fault.untilMs - fault.atMs), () => { this.#end(at) })
+    cluster.call(nowMs + Math.max(0, fault.untilMs - fault.atMs), () => {
+      this.#end(at)
+    })
   }
 
   #end(at: number): void {
@@ -111,7 +132,13 @@ export class Nemesis {
     if (active === undefined) return
     this.#active.delete(at)
     active.undo()
-    this.#cluster.trace.tell({ kind: 'fault-ended', atMs: this.#cluster.nowMs, fault: at, what: active.fault, text: deedInWords(active.fault) })
+    this.#cluster.trace.tell({
+      kind: 'fault-ended',
+      atMs: this.#cluster.nowMs,
+      fault: at,
+      what: active.fault,
+      text: deedInWords(active.fault),
+    })
   }
 
   /** No more faults; what is in force ends. */
@@ -127,7 +154,9 @@ export class Nemesis {
     if (name === 'leader' || name === 'follower') {
       // In a store any two members stand for them.
       if (cluster.plan.store) return up[name === 'leader' ? 0 : 1] ?? null
-      const leaders = up.filter((node) => !node.isByzantine && node.machine.status().isLeader).sort((a, b) => b.machine.status().term - a.machine.status().term)
+      const leaders = up
+        .filter((node) => !node.isByzantine && node.machine.status().isLeader)
+        .sort((a, b) => b.machine.status().term - a.machine.status().term)
       if (name === 'leader') return leaders[0] ?? null
       return up.find((node) => !node.isByzantine && node !== leaders[0]) ?? null
     }
@@ -141,13 +170,22 @@ export class Nemesis {
   /** Of whom it strikes now: who leads by then may be another one when it is told. */
   #resolved(fault: FaultEvent): FaultEvent {
     switch (fault.kind) {
-      case 'partition': return fault.shape === 'isolate' ? { ...fault, node: this.#named(fault.node) }
-        : fault.shape === 'bridge' ? { ...fault, bridge: this.#named(fault.bridge) }
-          : fault.shape === 'one-way' ? { ...fault, from: fault.from.map((id) => this.#named(id)), to: fault.to.map((id) => this.#named(id)) }
-            : fault.shape === 'groups' ? { ...fault, groups: fault.groups.map((group) => group.map((id) => this.#named(id))) } : fault
-      case 'clog': return { ...fault, from: this.#named(fault.from), to: this.#named(fault.to) }
-      case 'transfer-leadership': return fault.to === null ? fault : { ...fault, to: this.#named(fault.to) }
-      default: return 'node' in fault ? { ...fault, node: this.#named(fault.node) } : fault
+      case 'partition':
+        return fault.shape === 'isolate'
+          ? { ...fault, node: this.#named(fault.node) }
+          : fault.shape === 'bridge'
+            ? { ...fault, bridge: this.#named(fault.bridge) }
+            : fault.shape === 'one-way'
+              ? { ...fault, from: fault.from.map((id) => this.#named(id)), to: fault.to.map((id) => this.#named(id)) }
+              : fault.shape === 'groups'
+                ? { ...fault, groups: fault.groups.map((group) => group.map((id) => this.#named(id))) }
+                : fault
+      case 'clog':
+        return { ...fault, from: this.#named(fault.from), to: this.#named(fault.to) }
+      case 'transfer-leadership':
+        return fault.to === null ? fault : { ...fault, to: this.#named(fault.to) }
+      default:
+        return 'node' in fault ? { ...fault, node: this.#named(fault.node) } : fault
     }
   }
 
@@ -170,55 +208,76 @@ export class Nemesis {
         return node === null || !node.hasStarted ? null : this.#harm(fault, node)
       }
       case 'power-loss': {
-        const down = this.#cluster.nodes.filter((node) => node.hasStarted).map((node) => {
-          const undo = this.#takeDown(node, 'the power fails')
-          node.disk.losePower()
-          return undo
-        })
-        return () => { for (const undo of down) undo() }
+        const down = this.#cluster.nodes
+          .filter((node) => node.hasStarted)
+          .map((node) => {
+            const undo = this.#takeDown(node, 'the power fails')
+            node.disk.losePower()
+            return undo
+          })
+        return () => {
+          for (const undo of down) undo()
+        }
       }
-      case 'transfer-leadership': return transferLeadership(this.#cluster, fault.to)
-      case 'change-members': return changeMembers(this.#cluster, fault.changes, fault.mode)
+      case 'transfer-leadership':
+        return transferLeadership(this.#cluster, fault.to)
+      case 'change-members':
+        return changeMembers(this.#cluster, fault.changes, fault.mode)
       case 'partition':
       case 'loss':
       case 'duplication':
       case 'reordering':
       case 'clog':
       case 'delay':
-      case 'drop': return this.#disturbances.begin(fault, at, this.#cluster.nowMs)
-      default: return unreachable(fault)
+      case 'drop':
+        return this.#disturbances.begin(fault, at, this.#cluster.nowMs)
+      default:
+        return unreachable(fault)
     }
   }
 
   /** What waits for a moment that the ledger counts by waits until it can do something in it. */
   #canStrike(fault: FaultEvent): boolean {
     switch (fault.kind) {
-      case 'torn-write': return this.#node(fault.node)?.disk.isFlushing === true
+      case 'torn-write':
+        return this.#node(fault.node)?.disk.isFlushing === true
       case 'transfer-leadership':
-      case 'change-members': return leaderOf(this.#cluster) !== null
+      case 'change-members':
+        return leaderOf(this.#cluster) !== null
       case 'drop':
       case 'fsync-error':
       case 'misdirected-write':
-      case 'misdirected-read': return true
-      default: return this.#strikesNow(fault)
+      case 'misdirected-read':
+        return true
+      default:
+        return this.#strikesNow(fault)
     }
   }
 
-  /** Whether it does anything by beginning: not to a process that is down anyway, and not yet where it lies in wait for a message, a flush or a read. */
+  /**
+   * Whether it does anything by beginning: not to a process that is down anyway, and not yet where it lies in wait for
+   * a message, a flush or a read.
+   */
   #strikesNow(fault: FaultEvent): boolean {
     switch (fault.kind) {
       case 'crash':
-      case 'clock-jump': return this.#node(fault.node)?.isUp === true
-      case 'pause': return this.#node(fault.node)?.isRunning === true
-      case 'power-loss': return this.#cluster.nodes.some((node) => node.isUp)
+      case 'clock-jump':
+        return this.#node(fault.node)?.isUp === true
+      case 'pause':
+        return this.#node(fault.node)?.isRunning === true
+      case 'power-loss':
+        return this.#cluster.nodes.some((node) => node.isUp)
       case 'loss':
       case 'duplication':
-      case 'reordering': return fault.share > 0
+      case 'reordering':
+        return fault.share > 0
       case 'drop':
       case 'fsync-error':
       case 'misdirected-write':
-      case 'misdirected-read': return false
-      default: return true
+      case 'misdirected-read':
+        return false
+      default:
+        return true
     }
   }
 
@@ -235,8 +294,10 @@ export class Nemesis {
     const cluster = this.#cluster
     const { disk } = node
     switch (fault.kind) {
-      case 'crash': return this.#takeDown(node, 'it is killed')
-      case 'torn-write': return disk.isFlushing ? this.#takeDown(node, 'it is killed in the middle of a write') : null
+      case 'crash':
+        return this.#takeDown(node, 'it is killed')
+      case 'torn-write':
+        return disk.isFlushing ? this.#takeDown(node, 'it is killed in the middle of a write') : null
       case 'pause':
         node.pausedBy++
         cluster.pause(node)
@@ -251,7 +312,9 @@ export class Nemesis {
       case 'clock-drift': {
         const { rate } = node
         node.rate = fault.rate
-        return () => { node.rate = rate }
+        return () => {
+          node.rate = rate
+        }
       }
       case 'bit-rot':
         disk.rot()
@@ -286,7 +349,8 @@ export class Nemesis {
       case 'disk-stall':
         disk.stalledUntilMs = cluster.nowMs + fault.untilMs - fault.atMs
         return () => undefined
-      default: return unreachable(fault)
+      default:
+        return unreachable(fault)
     }
   }
 }

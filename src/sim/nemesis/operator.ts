@@ -21,7 +21,9 @@ export function transferLeadership(cluster: Cluster, to: string | null): (() => 
   const leader = leaderOf(cluster)
   if (leader === null || !(cluster.plan.options.leadershipTransfer ?? cluster.adapter.supports.transfer)) return null
   cluster.request(leader, (node) => {
-    node.driver?.control({ kind: 'transfer-leadership', to }, (outcome) => { if (outcome.kind === 'done') cluster.trace.did('leadership-transfer') })
+    node.driver?.control({ kind: 'transfer-leadership', to }, (outcome) => {
+      if (outcome.kind === 'done') cluster.trace.did('leadership-transfer')
+    })
   })
   return () => undefined
 }
@@ -32,18 +34,34 @@ function retire(cluster: Cluster, node: SimulatedNode): void {
   cluster.crash(node, 'it was removed')
 }
 
-/** Some of those that were removed run on, as where nobody has ended them yet. One that the plan takes back needs its disk. */
+/**
+ * Some of those that were removed run on, as where nobody has ended them yet. One that the plan takes back needs its
+ * disk.
+ */
 function isDone({ plan }: Cluster, id: string): boolean {
-  const isTakenBack = plan.faults.some((fault) => fault.kind === 'change-members' && fault.changes.some((change) => change.kind === 'set' && change.id === id))
+  const isTakenBack = plan.faults.some(
+    (fault) =>
+      fault.kind === 'change-members' && fault.changes.some((change) => change.kind === 'set' && change.id === id),
+  )
   return !isTakenBack && streamOf(plan.seed, `after ${id}`).next() < 0.7
 }
 
-export function changeMembers(cluster: Cluster, changes: readonly MemberChange[], mode: 'auto' | 'joint' | 'single'): (() => void) | null {
+export function changeMembers(
+  cluster: Cluster,
+  changes: readonly MemberChange[],
+  mode: 'auto' | 'joint' | 'single',
+): (() => void) | null {
   const leader = leaderOf(cluster)
   if (leader === null || !cluster.adapter.supports.membership) return null
   // The console never gives a name twice. A witness has no state, so it cannot come back as a member with data.
-  const wasWitness = (node: SimulatedNode): boolean => node.hasStarted && node.machine.isStateless === true && !leader.machine.members.some(({ id }) => id === node.id)
-  if (changes.some((change) => change.kind === 'set' && change.member !== 'witness' && wasWitness(cluster.node(change.id)))) return null
+  const wasWitness = (node: SimulatedNode): boolean =>
+    node.hasStarted && node.machine.isStateless === true && !leader.machine.members.some(({ id }) => id === node.id)
+  if (
+    changes.some(
+      (change) => change.kind === 'set' && change.member !== 'witness' && wasWitness(cluster.node(change.id)),
+    )
+  )
+    return null
   // Whoever is to be added runs by then, with nothing on its disk.
   for (const change of changes) if (change.kind === 'set') cluster.start(cluster.node(change.id))
   cluster.phases.reconfiguring(cluster.nowMs + CHANGE_MAX_MS)

@@ -11,11 +11,14 @@ export function drawDelayMs(random: Random, plan: DelayPlan, shape: DelayShape, 
   const spread = Math.max(0, plan.meanMs - plan.minMs) * factor
   const draw = random.next()
   switch (shape) {
-    case 'constant': return plan.minMs + spread
-    case 'uniform': return plan.minMs + 2 * spread * draw
-    case 'exponential': return plan.minMs + Math.min(20, -Math.log(1 - draw)) * spread
+    case 'constant':
+      return plan.minMs + spread
+    case 'uniform':
+      return plan.minMs + 2 * spread * draw
+    case 'exponential':
+      return plan.minMs + Math.min(20, -Math.log(1 - draw)) * spread
     case 'heavy-tail': {
-      const scale = spread * (TAIL_INDEX - 1) / TAIL_INDEX
+      const scale = (spread * (TAIL_INDEX - 1)) / TAIL_INDEX
       return plan.minMs + Math.min(spread * TAIL_MEANS_MAX, scale * (1 - draw) ** (-1 / TAIL_INDEX))
     }
   }

@@ -24,32 +24,42 @@ export class Disturbances {
   begin(fault: NetworkFault, at: number, nowMs: number): Undo | null {
     const network = this.#network
     switch (fault.kind) {
-      case 'partition': return this.cut(cutsOf(fault, this.#ids))
-      case 'loss': return this.#override(at, { lossShare: fault.share })
-      case 'duplication': return this.#override(at, { duplicationShare: fault.share })
-      case 'reordering': return this.#override(at, { reorderingShare: fault.share })
+      case 'partition':
+        return this.cut(cutsOf(fault, this.#ids))
+      case 'loss':
+        return this.#override(at, { lossShare: fault.share })
+      case 'duplication':
+        return this.#override(at, { duplicationShare: fault.share })
+      case 'reordering':
+        return this.#override(at, { reorderingShare: fault.share })
       case 'clog':
         if (!network.has(fault.from, fault.to)) return null
         network.clog(fault.from, fault.to, nowMs + fault.untilMs - fault.atMs)
         return () => undefined
-      case 'delay': return this.#override(at, { delayFactor: fault.factor, delayShape: fault.shape })
+      case 'delay':
+        return this.#override(at, { delayFactor: fault.factor, delayShape: fault.shape })
       case 'drop':
         if (!network.has(fault.from, fault.to)) return null
         network.dropNth(fault.from, fault.to, fault.nth, at)
         return () => undefined
-      default: return unreachable(fault)
+      default:
+        return unreachable(fault)
     }
   }
 
   cut(links: readonly Pair[]): Undo {
     for (const [from, to] of links) this.#network.cut(from, to)
-    return () => { for (const [from, to] of links) this.#network.join(from, to) }
+    return () => {
+      for (const [from, to] of links) this.#network.join(from, to)
+    }
   }
 
   /** Of faults that overlap, the last one to begin is in force. */
   #override(at: number, change: Partial<Conditions>): Undo {
     this.#overrides.set(at, change)
-    const settle = (): void => { Object.assign(this.#network.conditions, this.#base, ...this.#overrides.values()) }
+    const settle = (): void => {
+      Object.assign(this.#network.conditions, this.#base, ...this.#overrides.values())
+    }
     settle()
     return () => {
       this.#overrides.delete(at)

@@ -4,11 +4,20 @@ import type { NetworkPlan } from '../plan'
 import { cutsOf, drawDelayMs, Network } from './index'
 
 const PLAN: NetworkPlan = {
-  delay: { shape: 'exponential', minMs: 2, meanMs: 10 }, lossShare: 0, duplicationShare: 0, reorderingShare: 0, clogShare: 0, clogMs: 100,
+  delay: { shape: 'exponential', minMs: 2, meanMs: 10 },
+  lossShare: 0,
+  duplicationShare: 0,
+  reorderingShare: 0,
+  clogShare: 0,
+  clogMs: 100,
 }
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']
 
-function deliveries(plan: Partial<NetworkPlan>, count = 2000, synchrony: ConstructorParameters<typeof Network>[1] = { kind: 'asynchronous' }): (number | null)[] {
+function deliveries(
+  plan: Partial<NetworkPlan>,
+  count = 2000,
+  synchrony: ConstructorParameters<typeof Network>[1] = { kind: 'asynchronous' },
+): (number | null)[] {
   const network = new Network({ ...PLAN, ...plan }, synchrony, NODES, 7)
   return Array.from({ length: count }, (_, i) => {
     const sent = network.send('n1', 'n2', i)
@@ -18,7 +27,8 @@ function deliveries(plan: Partial<NetworkPlan>, count = 2000, synchrony: Constru
 
 describe('the simulated network', () => {
   it('keeps the order of a link, but for messages that are drawn to overtake', () => {
-    const isOrdered = (times: readonly (number | null)[]): boolean => times.every((time, i) => i === 0 || (time ?? 0) >= (times[i - 1] ?? 0))
+    const isOrdered = (times: readonly (number | null)[]): boolean =>
+      times.every((time, i) => i === 0 || (time ?? 0) >= (times[i - 1] ?? 0))
     expect(isOrdered(deliveries({}))).toBe(true)
     expect(isOrdered(deliveries({ reorderingShare: 0.2 }))).toBe(false)
   })
@@ -43,18 +53,22 @@ describe('the simulated network', () => {
     expect(late(deliveries(heavy))).toBeGreaterThan(50)
   })
 
-  it.each(['constant', 'uniform', 'exponential', 'heavy-tail'] as const)('%s delays have the mean that they are told to have', (shape) => {
-    const random = seededRandom(3)
-    const draws = Array.from({ length: 40_000 }, () => drawDelayMs(random, { shape, minMs: 4, meanMs: 10 }, shape, 1))
-    expect(Math.min(...draws)).toBeGreaterThanOrEqual(4)
-    const mean = draws.reduce((sum, draw) => sum + draw, 0) / draws.length
-    expect(mean).toBeGreaterThan(8)
-    expect(mean).toBeLessThan(12)
-  })
+  it.each(['constant', 'uniform', 'exponential', 'heavy-tail'] as const)(
+    '%s delays have the mean that they are told to have',
+    (shape) => {
+      const random = seededRandom(3)
+      const draws = Array.from({ length: 40_000 }, () => drawDelayMs(random, { shape, minMs: 4, meanMs: 10 }, shape, 1))
+      expect(Math.min(...draws)).toBeGreaterThanOrEqual(4)
+      const mean = draws.reduce((sum, draw) => sum + draw, 0) / draws.length
+      expect(mean).toBeGreaterThan(8)
+      expect(mean).toBeLessThan(12)
+    },
+  )
 })
 
 describe('partitions', () => {
-  const cut = (shape: Parameters<typeof cutsOf>[0]): Set<string> => new Set(cutsOf(shape, NODES).map(([from, to]) => `${from}>${to}`))
+  const cut = (shape: Parameters<typeof cutsOf>[0]): Set<string> =>
+    new Set(cutsOf(shape, NODES).map(([from, to]) => `${from}>${to}`))
 
   it('cut what their shape says, both ways or one', () => {
     expect(cut({ shape: 'isolate', node: 'n3' }).size).toBe(8)
@@ -63,8 +77,24 @@ describe('partitions', () => {
     const ring = cut({ shape: 'ring' })
     expect([ring.has('n1>n2'), ring.has('n1>n5'), ring.has('n1>n3')]).toEqual([false, false, true])
     const bridge = cut({ shape: 'bridge', bridge: 'n3' })
-    expect([bridge.has('n1>n3'), bridge.has('n3>n5'), bridge.has('n1>n2'), bridge.has('n1>n5')]).toEqual([false, false, false, true])
-    const groups = cut({ shape: 'groups', groups: [['n1', 'n2'], ['n3', 'n4']] })
-    expect([groups.has('n1>n2'), groups.has('n1>n3'), groups.has('n5>n1'), groups.has('n4>n3')]).toEqual([false, true, true, false])
+    expect([bridge.has('n1>n3'), bridge.has('n3>n5'), bridge.has('n1>n2'), bridge.has('n1>n5')]).toEqual([
+      false,
+      false,
+      false,
+      true,
+    ])
+    const groups = cut({
+      shape: 'groups',
+      groups: [
+        ['n1', 'n2'],
+        ['n3', 'n4'],
+      ],
+    })
+    expect([groups.has('n1>n2'), groups.has('n1>n3'), groups.has('n5>n1'), groups.has('n4>n3')]).toEqual([
+      false,
+      true,
+      true,
+      false,
+    ])
   })
 })

@@ -1,6 +1,7 @@
 /**
- * The simulated network: every ordered pair of nodes is a link with a stream of randomness of its own. A link keeps the order of what is
- * sent on it, as a connection does, but for the messages drawn to be reordered. What is under way when a link is cut is lost with it.
+ * The simulated network: every ordered pair of nodes is a link with a stream of randomness of its own. A link keeps the
+ * order of what is sent on it, as a connection does, but for the messages drawn to be reordered. What is under way when
+ * a link is cut is lost with it.
  */
 import { present, type Random } from '../../core/base'
 import type { DelayShape, NamedFault, NetworkPlan, Synchrony } from '../plan'
@@ -59,8 +60,12 @@ export class Network {
       this.#links.set(from, row)
     }
     this.conditions = {
-      lossShare: plan.lossShare, duplicationShare: plan.duplicationShare, reorderingShare: plan.reorderingShare, clogShare: plan.clogShare,
-      delayFactor: 1, delayShape: plan.delay.shape,
+      lossShare: plan.lossShare,
+      duplicationShare: plan.duplicationShare,
+      reorderingShare: plan.reorderingShare,
+      clogShare: plan.clogShare,
+      delayFactor: 1,
+      delayShape: plan.delay.shape,
     }
   }
 
@@ -117,7 +122,8 @@ export class Network {
     if (link.cuts > 0) return PARTITIONED
     if (isDropped) return DROPPED
     if (lossDraw < conditions.lossShare) return LOST
-    if (clogDraw < conditions.clogShare) link.cloggedUntilMs = Math.max(link.cloggedUntilMs, nowMs + (clogDraw / conditions.clogShare) * this.#plan.clogMs)
+    if (clogDraw < conditions.clogShare)
+      link.cloggedUntilMs = Math.max(link.cloggedUntilMs, nowMs + (clogDraw / conditions.clogShare) * this.#plan.clogMs)
     const isReordered = orderDraw < conditions.reorderingShare
     let atMs = Math.max(nowMs + delay, link.cloggedUntilMs)
     if (!isReordered) {
@@ -125,7 +131,8 @@ export class Network {
       link.lastDeliveryMs = atMs
     }
     for (const late of this.late) {
-      if ((late.from ?? from) === from && (late.to ?? to) === to && (late.messages?.includes(kind) ?? true)) atMs += late.byMs
+      if ((late.from ?? from) === from && (late.to ?? to) === to && (late.messages?.includes(kind) ?? true))
+        atMs += late.byMs
     }
     const delivery = { atMs: quantise(atMs), isReordered: isReordered && atMs < link.lastDeliveryMs }
     if (duplicateDraw >= conditions.duplicationShare) return { kind: 'sent', delivery, duplicate: null }
@@ -138,7 +145,9 @@ export class Network {
     const { conditions } = this
     const ms = drawDelayMs(random, this.#plan.delay, conditions.delayShape, conditions.delayFactor)
     const synchrony = this.#synchrony
-    const isBounded = synchrony.kind === 'synchronous' || (synchrony.kind === 'partially-synchronous' && nowMs >= synchrony.stabilisedAtMs)
+    const isBounded =
+      synchrony.kind === 'synchronous' ||
+      (synchrony.kind === 'partially-synchronous' && nowMs >= synchrony.stabilisedAtMs)
     if (isBounded) return Math.min(ms, synchrony.deltaMs)
     return this.isBounded ? Math.min(ms, 4 * this.#plan.delay.meanMs + 1) : ms
   }

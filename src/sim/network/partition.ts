@@ -15,8 +15,10 @@ function isCut(shape: PartitionShape, nodes: readonly string[], from: string, to
       const group = shape.groups.find((each) => each.includes(from))
       return group === undefined || !group.includes(to)
     }
-    case 'one-way': return shape.from.includes(from) && shape.to.includes(to)
-    case 'isolate': return from === shape.node || to === shape.node
+    case 'one-way':
+      return shape.from.includes(from) && shape.to.includes(to)
+    case 'isolate':
+      return from === shape.node || to === shape.node
     case 'ring': {
       const apart = Math.abs(nodes.indexOf(from) - nodes.indexOf(to))
       return apart !== 1 && apart !== nodes.length - 1

@@ -5,13 +5,19 @@ import type { LiarBehaviour, SimulationPlan } from '../plan'
 
 /** The protocol within one simulation. */
 export interface AdaptedProtocol {
-  /** The protocol with the plan's options, as `nodeId` runs it; a liar's is a liar's. `isRefill`: the node has lost a disk. */
+  /**
+   * The protocol with the plan's options, as `nodeId` runs it; a liar's is a liar's. `isRefill`: the node has lost a
+   * disk.
+   */
   open(nodeId: string, copy: number, isRefill?: boolean): Protocol
   /** A client made this command. */
   issued(command: Uint8Array): void
   /** What a liar does from now on; null: nothing that a correct node would not do. */
   behave(nodeId: string, behaviour: LiarBehaviour | null): void
-  /** They know what others say, and say the same of every read: whoever takes an answer takes that of the first correct member. */
+  /**
+   * They know what others say, and say the same of every read: whoever takes an answer takes that of the first correct
+   * member.
+   */
   readonly liars?: readonly string[]
   /** Where members answer before a decision: what a client makes of the replies to one command. */
   readonly countReplies?: (() => ReplyCount) | null
@@ -45,5 +51,10 @@ export interface Adapter {
   repliesNeeded(members: number): number
   /** Of the log's files, where its records may be larger than those of other protocols. */
   segmentBytes?(plan: SimulationPlan): number
-  readonly supports: { readonly membership: boolean; readonly transfer: boolean; readonly byzantine: boolean; readonly readsAnywhere: boolean }
+  readonly supports: {
+    readonly membership: boolean
+    readonly transfer: boolean
+    readonly byzantine: boolean
+    readonly readsAnywhere: boolean
+  }
 }

@@ -12,7 +12,12 @@ export { raftAdapter }
 export type { AdaptedProtocol, Adapter, ReplyCount } from './adapter'
 
 const ADAPTERS: Readonly<Record<ProtocolName, Adapter>> = {
-  raft: raftAdapter, paxos: paxosAdapter, pbft: pbftAdapter, 'primary-backup': orderedAdapter('primary-backup'), chain: orderedAdapter('chain'), quorum: quorumAdapter,
+  raft: raftAdapter,
+  paxos: paxosAdapter,
+  pbft: pbftAdapter,
+  'primary-backup': orderedAdapter('primary-backup'),
+  chain: orderedAdapter('chain'),
+  quorum: quorumAdapter,
   'multi-primary': multiPrimaryAdapter,
 }
 

@@ -7,7 +7,11 @@ import { STORE_ADAPTER } from './store'
 export const multiPrimaryAdapter: Adapter = {
   ...STORE_ADAPTER,
   name: 'multi-primary',
-  begin: ({ store }) => ({ open: (_id, _copy, isRefill) => multiPrimaryProtocol({ ...present(store, 'the plan is of a store'), isRefill }), issued: () => undefined, behave: () => undefined }),
+  begin: ({ store }) => ({
+    open: (_id, _copy, isRefill) => multiPrimaryProtocol({ ...present(store, 'the plan is of a store'), isRefill }),
+    issued: () => undefined,
+    behave: () => undefined,
+  }),
   invariants: MULTI_PRIMARY_INVARIANTS,
   // A part of a state holds whole keys, with all their siblings.
   segmentBytes: () => 64 * 1024,

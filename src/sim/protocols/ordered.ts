@@ -9,7 +9,8 @@ export const orderedAdapter = (name: OrderedName): Adapter => ({
   epochText: (_machine, term) => String(term),
   invariants: ORDERED_INVARIANTS[name],
   replacements: (machine) => (machine as OrderedMachine).inspect.log.version,
-  isChangingMembers: (machines) => machines.some((machine) => (machine as OrderedMachine).inspect.epoch.joiners.size > 0),
+  isChangingMembers: (machines) =>
+    machines.some((machine) => (machine as OrderedMachine).inspect.epoch.joiners.size > 0),
   // The configuration group needs its majority.
   faultsMax: (members) => Math.floor((members - 1) / 2),
   repliesNeeded: () => 1,

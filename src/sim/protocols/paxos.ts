@@ -33,7 +33,10 @@ export const paxosAdapter: Adapter = {
   name: 'paxos',
   begin: (plan) => ({ open: () => protocolOf(plan), issued: () => undefined, behave: () => undefined }),
   epochWord: 'ballot',
-  epochText: (machine, ballot) => (ballot === 0 ? '0' : `${roundOf(ballot)}.${(machine as PaxosMachine).inspect.history.owner(ordinalOf(ballot)) ?? '?'}`),
+  epochText: (machine, ballot) =>
+    ballot === 0
+      ? '0'
+      : `${roundOf(ballot)}.${(machine as PaxosMachine).inspect.history.owner(ordinalOf(ballot)) ?? '?'}`,
   invariants: paxosInvariants,
   replacements: () => 0,
   isChangingMembers,

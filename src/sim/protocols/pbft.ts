@@ -30,13 +30,19 @@ class SimulatedPbft implements AdaptedProtocol {
   open(nodeId: string): ReturnType<AdaptedProtocol['open']> {
     const { checkpointInterval, tentative } = this.#plan.options
     const options = {
-      signer: this.#keys.signerOf(nodeId), checkpointInterval, windowSize: 2 * checkpointInterval, tentative: tentative === true, isWatched: true,
+      signer: this.#keys.signerOf(nodeId),
+      checkpointInterval,
+      windowSize: 2 * checkpointInterval,
+      tentative: tentative === true,
+      isWatched: true,
       // In place of clients' signatures: who they are is known here.
       authenticate: (command: Uint8Array) => this.#commands.has(fingerprint(command)),
     }
     if (!this.liars.includes(nodeId)) return this.#withSecrets(nodeId, pbftProtocol(options))
     return liarProtocol(options, {
-      random: streamOf(this.#plan.seed, `liar ${nodeId}`), inventsCommands: true, isStarved: isOfFirstClient,
+      random: streamOf(this.#plan.seed, `liar ${nodeId}`),
+      inventsCommands: true,
+      isStarved: isOfFirstClient,
       begin: (liar) => {
         this.#machines.set(nodeId, liar)
         liar.behave(this.#behaviours.get(nodeId) ?? 'honest')
@@ -45,7 +51,10 @@ class SimulatedPbft implements AdaptedProtocol {
   }
 
   #withSecrets(nodeId: string, protocol: Protocol): Protocol {
-    return { ...protocol, recover: (config) => protocol.recover({ ...config, random: this.#keys.secretRandom(nodeId, config.random) }) }
+    return {
+      ...protocol,
+      recover: (config) => protocol.recover({ ...config, random: this.#keys.secretRandom(nodeId, config.random) }),
+    }
   }
 
   issued(command: Uint8Array): void {
@@ -60,8 +69,8 @@ class SimulatedPbft implements AdaptedProtocol {
 }
 
 /**
- * What a client is told where all liars know what others say: of every tentative reply they say that it is theirs too. Keeps its own account
- * of who gave what, so that what the client makes of it can be judged.
+ * What a client is told where all liars know what others say: of every tentative reply they say that it is theirs too.
+ * Keeps its own account of who gave what, so that what the client makes of it can be judged.
  */
 class LiedTo extends ReplyQuorum implements ReplyCount {
   readonly #liars: readonly string[]
@@ -97,7 +106,9 @@ class LiedTo extends ReplyQuorum implements ReplyCount {
     const word = toHex(this.decided)
     const final = this.#final.get(word) ?? new Set<string>()
     if (final.size >= this.#quorum.weakSize) return true
-    return [...this.#tentative.get(word)?.values() ?? []].some((givers) => new Set([...givers, ...final, ...this.#liars]).size >= this.#quorum.size)
+    return [...(this.#tentative.get(word)?.values() ?? [])].some(
+      (givers) => new Set([...givers, ...final, ...this.#liars]).size >= this.#quorum.size,
+    )
   }
 }
 
@@ -110,9 +121,12 @@ export const pbftAdapter: Adapter = {
   replacements: () => 0,
   isChangingMembers: () => false,
   faultsMax: (members) => Math.floor((members - 1) / 3),
-  // One record of a snapshot holds the ids of the last requests, 64 KiB if the window is full. Plans that cannot fill it keep segments that fill sooner.
-  segmentBytes: ({ workload, durationMs }) => ((workload.operationsPerSecond * durationMs) / 1_000 < REQUEST_WINDOW ? 64 : 128) * 1024,
-  // f + 1 equal replies hold one of a correct replica, and what it says of a read was so between its question and its answer.
+  // One record of a snapshot holds the ids of the last requests, 64 KiB if the window is full. Plans that cannot fill
+  // it keep segments that fill sooner.
+  segmentBytes: ({ workload, durationMs }) =>
+    ((workload.operationsPerSecond * durationMs) / 1_000 < REQUEST_WINDOW ? 64 : 128) * 1024,
+  // f + 1 equal replies hold one of a correct replica, and what it says of a read was so between its question and its
+  // answer.
   repliesNeeded: (members) => Math.floor((members - 1) / 3) + 1,
   supports: { membership: false, transfer: false, byzantine: true, readsAnywhere: true },
 }

@@ -7,7 +7,11 @@ import { STORE_ADAPTER } from './store'
 export const quorumAdapter: Adapter = {
   ...STORE_ADAPTER,
   name: 'quorum',
-  begin: ({ store }) => ({ open: (_id, _copy, isRefill) => quorumProtocol({ ...present(store, 'the plan is of a store'), isRefill }), issued: () => undefined, behave: () => undefined }),
+  begin: ({ store }) => ({
+    open: (_id, _copy, isRefill) => quorumProtocol({ ...present(store, 'the plan is of a store'), isRefill }),
+    issued: () => undefined,
+    behave: () => undefined,
+  }),
   invariants: QUORUM_INVARIANTS,
   // A record holds a whole key, with all its siblings.
   segmentBytes: () => 64 * 1024,

@@ -7,16 +7,17 @@ import type { Adapter } from './adapter'
 /** A learner is promoted when it is so many entries behind at most. */
 const PROMOTE_WITHIN_ENTRIES = 20
 
-const protocolOf = ({ options, workload, timing }: SimulationPlan): Protocol<RaftMachine> => raftProtocol({
-  ...RAFT_OPTIONS,
-  reads: options.readMode,
-  // Over one election timeout, and the two ticks by which counting in ticks is off.
-  leaseDriftTicks: Math.ceil(timing.electionTicks * options.clockDriftMax) + 2,
-  followerReads: workload.reads === 'any',
-  forwardProposals: options.forwardProposals,
-  promoteWithinEntries: PROMOTE_WITHIN_ENTRIES,
-  priorities: new Map(Object.entries(options.priorities ?? {})),
-})
+const protocolOf = ({ options, workload, timing }: SimulationPlan): Protocol<RaftMachine> =>
+  raftProtocol({
+    ...RAFT_OPTIONS,
+    reads: options.readMode,
+    // Over one election timeout, and the two ticks by which counting in ticks is off.
+    leaseDriftTicks: Math.ceil(timing.electionTicks * options.clockDriftMax) + 2,
+    followerReads: workload.reads === 'any',
+    forwardProposals: options.forwardProposals,
+    promoteWithinEntries: PROMOTE_WITHIN_ENTRIES,
+    priorities: new Map(Object.entries(options.priorities ?? {})),
+  })
 
 /** By the newest configuration: appended and not committed, or joint. */
 function isChangingMembers(machines: readonly ProtocolMachine[]): boolean {

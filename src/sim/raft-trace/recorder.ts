@@ -1,9 +1,11 @@
 /**
- * Turns what a Raft machine is given and what it does into the events of etcd-io/raft's trace. That specification has no pre-vote: one
- * who asks for pre-votes is a follower in it. It has no writes under way either: what a turn gives is durable and sent at its `Ready`.
+ * Turns what a Raft machine is given and what it does into the events of etcd-io/raft's trace. That specification has
+ * no pre-vote: one who asks for pre-votes is a follower in it. It has no writes under way either: what a turn gives is
+ * durable and sent at its `Ready`.
  *
- * A cluster of etcd begins with its members as entries of term 1, committed; a heartbeat cannot raise a commit index of 0 in the
- * specification. Ours begins empty. So the trace tells of one entry of term 1 before everything, and terms and indexes are one higher.
+ * A cluster of etcd begins with its members as entries of term 1, committed; a heartbeat cannot raise a commit index of
+ * 0 in the specification. Ours begins empty. So the trace tells of one entry of term 1 before everything, and terms and
+ * indexes are one higher.
  */
 import { present } from '../../core/base'
 import { decodeMessage, type AppendRequest, type Message, type RaftMachine } from '../../core/raft'
@@ -38,9 +40,12 @@ interface Seen {
 export const numberOf = (id: string | null): string => (id === null ? '0' : id.replace(/^\D+/, ''))
 
 const KINDS: Readonly<Partial<Record<Message['kind'], readonly [type: string, event: string]>>> = {
-  'vote-request': ['MsgVote', 'RequestVoteRequest'], 'vote-response': ['MsgVoteResp', 'RequestVoteResponse'],
-  'append-request': ['MsgApp', 'AppendEntriesRequest'], 'append-response': ['MsgAppResp', 'AppendEntriesResponse'],
-  'heartbeat-request': ['MsgHeartbeat', 'AppendEntriesRequest'], 'heartbeat-response': ['MsgHeartbeatResp', 'AppendEntriesResponse'],
+  'vote-request': ['MsgVote', 'RequestVoteRequest'],
+  'vote-response': ['MsgVoteResp', 'RequestVoteResponse'],
+  'append-request': ['MsgApp', 'AppendEntriesRequest'],
+  'append-response': ['MsgAppResp', 'AppendEntriesResponse'],
+  'heartbeat-request': ['MsgHeartbeat', 'AppendEntriesRequest'],
+  'heartbeat-response': ['MsgHeartbeatResp', 'AppendEntriesResponse'],
 }
 
 /** What was told of each frame, by the frame and who it was for: it is told in the same words when it arrives. */
@@ -56,10 +61,19 @@ export class RaftRecorder {
   #isOwnVoteDue = false
   /** Appended here as leader and not yet acknowledged by its own disk. */
   #isOwnAppendDue = false
-  /** The commit index as far as it was told: messages of this turn that speak of an earlier one were made before it rose. */
+  /**
+   * The commit index as far as it was told: messages of this turn that speak of an earlier one were made before it
+   * rose.
+   */
   #toldCommit: number
 
-  constructor(id: string, machine: RaftMachine, voters: readonly string[], told: ToldMessages, tell: (event: RaftTraceEvent) => void) {
+  constructor(
+    id: string,
+    machine: RaftMachine,
+    voters: readonly string[],
+    told: ToldMessages,
+    tell: (event: RaftTraceEvent) => void,
+  ) {
     this.#id = id
     this.#machine = machine
     this.#voters = voters.map(numberOf)
@@ -72,7 +86,8 @@ export class RaftRecorder {
 
   #look(): Seen {
     const { inspect } = this.#machine
-    const role = inspect.role === 'leader' ? 'StateLeader' : inspect.role === 'candidate' ? 'StateCandidate' : 'StateFollower'
+    const role =
+      inspect.role === 'leader' ? 'StateLeader' : inspect.role === 'candidate' ? 'StateCandidate' : 'StateFollower'
     return { term: inspect.term, vote: numberOf(inspect.vote), commit: inspect.committed, role, log: inspect.lastIndex }
   }
 
@@ -85,14 +100,23 @@ export class RaftRecorder {
 
   #event(name: string, { term, vote, role, log }: Seen, msg?: RaftTraceEvent['msg']): void {
     const state = { term: term + BOOTSTRAP, vote, commit: this.#toldCommit + BOOTSTRAP }
-    this.#tell({ name, nid: numberOf(this.#id), state, role, log: log + BOOTSTRAP, conf: [this.#voters, []], ...(msg === undefined ? {} : { msg, prop: {} }) })
+    this.#tell({
+      name,
+      nid: numberOf(this.#id),
+      state,
+      role,
+      log: log + BOOTSTRAP,
+      conf: [this.#voters, []],
+      ...(msg === undefined ? {} : { msg, prop: {} }),
+    })
   }
 
   before(from: string, bytes: Uint8Array): void {
     const message = decodeMessage(bytes)
     const kind = message === null ? undefined : KINDS[message.kind]
     const told = this.#told.get(bytes)?.get(this.#id)
-    if (kind !== undefined) this.#event(`Receive${kind[1]}`, this.#seen, present(told, `a message of ${from} was told when it was sent`))
+    if (kind !== undefined)
+      this.#event(`Receive${kind[1]}`, this.#seen, present(told, `a message of ${from} was told when it was sent`))
   }
 
   /** After any input: what has become of the machine by it. */
@@ -100,7 +124,8 @@ export class RaftRecorder {
     const before = this.#seen
     const now = this.#look()
     this.#seen = now
-    if (now.role === 'StateFollower' && (before.role !== 'StateFollower' || now.term !== before.term)) this.#event('BecomeFollower', { ...now, log: before.log })
+    if (now.role === 'StateFollower' && (before.role !== 'StateFollower' || now.term !== before.term))
+      this.#event('BecomeFollower', { ...now, log: before.log })
     if (now.role === 'StateCandidate' && (before.role !== 'StateCandidate' || now.term !== before.term)) {
       this.#event('BecomeCandidate', now)
       this.#isOwnVoteDue = true
@@ -158,14 +183,29 @@ export class RaftRecorder {
   #self(direction: 'Send' | 'Receive', type: string, event: string, index: number): void {
     const { term } = this.#seen
     const me = numberOf(this.#id)
-    this.#event(`${direction}${event}`, this.#seen, { type, term: term + BOOTSTRAP, from: me, to: me, ...NOTHING, index: index + BOOTSTRAP, vote: '0' })
+    this.#event(`${direction}${event}`, this.#seen, {
+      type,
+      term: term + BOOTSTRAP,
+      from: me,
+      to: me,
+      ...NOTHING,
+      index: index + BOOTSTRAP,
+      vote: '0',
+    })
   }
 
   #sends(to: string, bytes: Uint8Array, message: Message): void {
     const kind = KINDS[message.kind]
     if (kind === undefined) return
     const [type, event] = kind
-    const msg = { type, term: message.term + BOOTSTRAP, from: numberOf(this.#id), to: numberOf(to), ...fieldsOf(message, this.#hasAcknowledged(to)), vote: '0' }
+    const msg = {
+      type,
+      term: message.term + BOOTSTRAP,
+      from: numberOf(this.#id),
+      to: numberOf(to),
+      ...fieldsOf(message, this.#hasAcknowledged(to)),
+      vote: '0',
+    }
     const told = this.#told.get(bytes) ?? new Map<string, typeof msg>()
     this.#told.set(bytes, told.set(to, msg))
     this.#event(`Send${event}`, this.#seen, msg)
@@ -182,15 +222,30 @@ const commitOf = ({ commit, prevIndex, entries }: AppendRequest): number => Math
 
 function fieldsOf(message: Message, hasAcknowledged: boolean): Readonly<Record<string, number | boolean>> {
   switch (message.kind) {
-    case 'vote-request': return { ...NOTHING, index: message.lastIndex + BOOTSTRAP, logTerm: message.lastTerm + BOOTSTRAP }
-    case 'vote-response': return { ...NOTHING, reject: !message.granted }
-    case 'append-request': return {
-      ...NOTHING, index: message.prevIndex + BOOTSTRAP, logTerm: message.prevTerm + BOOTSTRAP, entries: message.entries.length, commit: commitOf(message) + BOOTSTRAP,
-    }
+    case 'vote-request':
+      return { ...NOTHING, index: message.lastIndex + BOOTSTRAP, logTerm: message.lastTerm + BOOTSTRAP }
+    case 'vote-response':
+      return { ...NOTHING, reject: !message.granted }
+    case 'append-request':
+      return {
+        ...NOTHING,
+        index: message.prevIndex + BOOTSTRAP,
+        logTerm: message.prevTerm + BOOTSTRAP,
+        entries: message.entries.length,
+        commit: commitOf(message) + BOOTSTRAP,
+      }
     // The answer to a leader of an earlier term names no place: it is a refusal.
-    case 'append-response': return { ...NOTHING, index: message.index + BOOTSTRAP, reject: message.rejected || message.index === 0, rejectHint: message.hintIndex + BOOTSTRAP }
+    case 'append-response':
+      return {
+        ...NOTHING,
+        index: message.index + BOOTSTRAP,
+        reject: message.rejected || message.index === 0,
+        rejectHint: message.hintIndex + BOOTSTRAP,
+      }
     // Nothing is known of a follower that has acknowledged nothing, of the bootstrap entry neither.
-    case 'heartbeat-request': return { ...NOTHING, commit: hasAcknowledged ? message.commit + BOOTSTRAP : 0 }
-    default: return NOTHING
+    case 'heartbeat-request':
+      return { ...NOTHING, commit: hasAcknowledged ? message.commit + BOOTSTRAP : 0 }
+    default:
+      return NOTHING
   }
 }

@@ -4,8 +4,21 @@ import type { RaftTraceEvent } from './recorder'
 import { raftTraceOf } from './trace'
 
 const NAMES = new Set([
-  'InitState', 'BecomeCandidate', 'BecomeFollower', 'BecomeLeader', 'Commit', 'Replicate', 'Ready', 'SendAppendEntriesRequest', 'ReceiveAppendEntriesRequest',
-  'SendAppendEntriesResponse', 'ReceiveAppendEntriesResponse', 'SendRequestVoteRequest', 'ReceiveRequestVoteRequest', 'SendRequestVoteResponse', 'ReceiveRequestVoteResponse',
+  'InitState',
+  'BecomeCandidate',
+  'BecomeFollower',
+  'BecomeLeader',
+  'Commit',
+  'Replicate',
+  'Ready',
+  'SendAppendEntriesRequest',
+  'ReceiveAppendEntriesRequest',
+  'SendAppendEntriesResponse',
+  'ReceiveAppendEntriesResponse',
+  'SendRequestVoteRequest',
+  'ReceiveRequestVoteRequest',
+  'SendRequestVoteResponse',
+  'ReceiveRequestVoteResponse',
 ])
 
 const SEEDS = [1, 3, 4, 7]
@@ -28,12 +41,18 @@ describe('the trace for the specification of etcd-io/raft', () => {
   it('tells a run in its words, from the beginning of every node', () => {
     const events = eventsOf(1)
     const nodes = new Set(events.map((event) => event.nid))
-    for (const nid of nodes) expect(events.find((event) => event.nid === nid)).toMatchObject({ name: 'InitState', state: { term: 1, vote: '0', commit: 1 }, log: 1 })
+    for (const nid of nodes)
+      expect(events.find((event) => event.nid === nid)).toMatchObject({
+        name: 'InitState',
+        state: { term: 1, vote: '0', commit: 1 },
+        log: 1,
+      })
     for (const event of events) {
       expect(NAMES).toContain(event.name)
       expect(['StateFollower', 'StateCandidate', 'StateLeader']).toContain(event.role)
     }
-    for (const name of ['BecomeCandidate', 'BecomeLeader', 'Replicate', 'Commit', 'Ready']) expect(events.some((event) => event.name === name)).toBe(true)
+    for (const name of ['BecomeCandidate', 'BecomeLeader', 'Replicate', 'Commit', 'Ready'])
+      expect(events.some((event) => event.name === name)).toBe(true)
   })
 
   it('receives nothing that was not sent, and no term or commit goes back', () => {
@@ -72,7 +91,12 @@ describe('the trace for the specification of etcd-io/raft', () => {
       const leaders = events.filter((event) => event.name === 'BecomeLeader')
       expect(new Set(leaders.map((event) => event.state.term)).size).toBe(leaders.length)
       for (const leader of leaders) {
-        expect(events.some((event) => event.name === 'BecomeCandidate' && event.nid === leader.nid && event.state.term === leader.state.term)).toBe(true)
+        expect(
+          events.some(
+            (event) =>
+              event.name === 'BecomeCandidate' && event.nid === leader.nid && event.state.term === leader.state.term,
+          ),
+        ).toBe(true)
       }
     }
   })

@@ -9,32 +9,67 @@ import { RaftRecorder, type RaftTraceEvent, type ToldMessages } from './recorder
 
 /** Of one second of trace time after another; the specification does not look at it. */
 const MS_PER_SECOND = 1000
-/** The specification takes what a turn writes for durable at once, and knows members by single changes only, and that each message arrives once at most. */
+/**
+ * The specification takes what a turn writes for durable at once, and knows members by single changes only, and that
+ * each message arrives once at most.
+ */
 const LEFT_OUT: readonly FaultEvent['kind'][] = [
-  'crash', 'power-loss', 'torn-write', 'bit-rot', 'misdirected-write', 'misdirected-read', 'fsync-error', 'disk-full', 'transfer-leadership', 'change-members',
+  'crash',
+  'power-loss',
+  'torn-write',
+  'bit-rot',
+  'misdirected-write',
+  'misdirected-read',
+  'fsync-error',
+  'disk-full',
+  'transfer-leadership',
+  'change-members',
   'duplication',
 ]
 
-/** One line of JSON for each event; null if the plan is not of Raft. Faults that the specification does not speak of are left out of the plan. */
+/**
+ * One line of JSON for each event; null if the plan is not of Raft. Faults that the specification does not speak of are
+ * left out of the plan.
+ */
 export function raftTraceOf(plan: SimulationPlan): readonly string[] | null {
   if (plan.protocol !== raftAdapter.name) return null
   const lines: string[] = []
   const simple: SimulationPlan = {
-    ...plan, spares: 0, clocks: plan.clocks.slice(0, plan.nodes), faults: plan.faults.filter(({ kind }) => !LEFT_OUT.includes(kind)),
+    ...plan,
+    spares: 0,
+    clocks: plan.clocks.slice(0, plan.nodes),
+    faults: plan.faults.filter(({ kind }) => !LEFT_OUT.includes(kind)),
     // One input, then what it makes a node say: the order of events within a turn is lost otherwise.
-    turnMs: 0, network: { ...plan.network, duplicationShare: 0 },
+    turnMs: 0,
+    network: { ...plan.network, duplicationShare: 0 },
     options: { ...plan.options, snapshotAfterEntries: 0, forwardProposals: false },
   }
   const told: ToldMessages = new WeakMap()
   const voters = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`)
   const tell = (event: RaftTraceEvent): void => {
-    lines.push(JSON.stringify({ level: 'debug', ts: simulation === null ? 0 : simulation.nowMs / MS_PER_SECOND, msg: 'trace', tag: 'trace', event }))
+    lines.push(
+      JSON.stringify({
+        level: 'debug',
+        ts: simulation === null ? 0 : simulation.nowMs / MS_PER_SECOND,
+        msg: 'trace',
+        tag: 'trace',
+        event,
+      }),
+    )
   }
   const adapter: Adapter = {
-    ...raftAdapter, invariants: [],
+    ...raftAdapter,
+    invariants: [],
     begin: (begun) => {
       const adapted = raftAdapter.begin(begun)
-      return { ...adapted, open: (nodeId, copy) => recorded(adapted.open(nodeId, copy) as Protocol<RaftMachine>, (machine) => new RaftRecorder(nodeId, machine, voters, told, tell)) }
+      return {
+        ...adapted,
+        open: (nodeId, copy) =>
+          recorded(
+            adapted.open(nodeId, copy) as Protocol<RaftMachine>,
+            (machine) => new RaftRecorder(nodeId, machine, voters, told, tell),
+          ),
+      }
     },
   }
   let simulation: Simulation | null = null

@@ -64,22 +64,38 @@ export class Script {
     this.#plan = plan
     cluster.describeCommand = (command) => this.#commands.get(fingerprint(command)) ?? 'a command'
     for (const [index, client] of plan.clients.entries()) {
-      const actor = new Actor(cluster, client, index, (step, key, then) => { this.#begin(actor, step, key, then) })
-      cluster.call(client.fromMs, () => { actor.play(0) })
+      const actor = new Actor(cluster, client, index, (step, key, then) => {
+        this.#begin(actor, step, key, then)
+      })
+      cluster.call(client.fromMs, () => {
+        actor.play(0)
+      })
     }
   }
 
   operations(): readonly ScriptedOperation[] {
-    return this.#recorder.history().operations.map((operation) => ({ ...operation, node: '', replies: {}, ...this.#notes[operation.index] }))
+    return this.#recorder
+      .history()
+      .operations.map((operation) => ({ ...operation, node: '', replies: {}, ...this.#notes[operation.index] }))
   }
 
   #begin(actor: Actor, step: ScriptStep, key: string, then: (value: Value) => void): void {
     const cluster = this.#cluster
     const { f } = step
     const input = f === 'read' ? null : f === 'add' ? 1 : ++this.#written
-    const bytes = f === 'read' ? encodeQuery({ kind: 'get', key })
-      : actor.session.operateOnce(f === 'add' ? { kind: 'add', key, delta: 1 } : { kind: 'put', key, value: utf8Encode(String(input)) }, 0)
-    const about = { client: actor.plan.name, operation: this.#recorder.invoke(actor.plan.name, f, key, input, cluster.nowMs), f, key }
+    const bytes =
+      f === 'read'
+        ? encodeQuery({ kind: 'get', key })
+        : actor.session.operateOnce(
+            f === 'add' ? { kind: 'add', key, delta: 1 } : { kind: 'put', key, value: utf8Encode(String(input)) },
+            0,
+          )
+    const about = {
+      client: actor.plan.name,
+      operation: this.#recorder.invoke(actor.plan.name, f, key, input, cluster.nowMs),
+      f,
+      key,
+    }
     if (input !== null) {
       cluster.adapted.issued(bytes)
       cluster.ledger.asked(bytes)
@@ -87,19 +103,36 @@ export class Script {
     }
     cluster.trace.tell({ kind: 'invoked', atMs: cluster.nowMs, ...about, value: input === null ? null : String(input) })
     const request: Request = {
-      step, bytes, note: { node: '', replies: {} }, level: step.level ?? actor.plan.level ?? 'strong', attempt: 0, open: 0, isEnded: false,
+      step,
+      bytes,
+      note: { node: '', replies: {} },
+      level: step.level ?? actor.plan.level ?? 'strong',
+      attempt: 0,
+      open: 0,
+      isEnded: false,
       end: (outcome, value = null) => {
         if (request.isEnded) return
         request.isEnded = true
         this.#recorder.complete(about.operation, outcome === 'unknown' ? 'info' : outcome, value, cluster.nowMs)
-        cluster.trace.counts[outcome === 'ok' ? 'operationsOk' : outcome === 'fail' ? 'operationsFailed' : 'operationsUnknown']++
+        cluster.trace.counts[
+          outcome === 'ok' ? 'operationsOk' : outcome === 'fail' ? 'operationsFailed' : 'operationsUnknown'
+        ]++
         cluster.trace.hash.text(`${outcome} ${shown(value)}`)
-        cluster.trace.tell({ kind: 'completed', atMs: cluster.nowMs, ...about, outcome, value: value === null ? null : shown(value), node: request.note.node })
+        cluster.trace.tell({
+          kind: 'completed',
+          atMs: cluster.nowMs,
+          ...about,
+          outcome,
+          value: value === null ? null : shown(value),
+          node: request.note.node,
+        })
         then(value)
       },
     }
     this.#notes.push(request.note)
-    cluster.call(cluster.nowMs + this.#plan.patienceMs, () => { request.end(f !== 'read' && request.open > 0 ? 'unknown' : 'fail') })
+    cluster.call(cluster.nowMs + this.#plan.patienceMs, () => {
+      request.end(f !== 'read' && request.open > 0 ? 'unknown' : 'fail')
+    })
     actor.attempt(request)
   }
 }
@@ -133,7 +166,10 @@ class Actor {
     if (step === undefined || place >= rounds * steps.length) return
     cluster.call(Math.max(step.atMs ?? 0, cluster.nowMs + pauseMs * (0.5 + this.#random.next())), () => {
       this.#begin(step, step.key.replace('#', String(Math.floor(place / steps.length) + 1)), (value) => {
-        if (step.untilFound === true && value === null) cluster.call(cluster.nowMs + RETRY_MS, () => { this.play(place) })
+        if (step.untilFound === true && value === null)
+          cluster.call(cluster.nowMs + RETRY_MS, () => {
+            this.play(place)
+          })
         else this.play(place + 1)
       })
     })
@@ -142,12 +178,17 @@ class Actor {
   attempt(request: Request): void {
     if (request.isEnded) return
     const cluster = this.#cluster
-    const { ids, plan: { store, timing } } = cluster
+    const {
+      ids,
+      plan: { store, timing },
+    } = cluster
     const attempt = ++request.attempt
     const at = request.step.at ?? ids[this.#leader % ids.length] ?? 'n1'
     request.note.node = at
-    // Where no single member is believed, all are asked. Of twins, the client reaches the copy that its own member hears.
-    for (const id of this.#needed > 1 ? ids : [at]) this.#send(request, attempt, cluster.twins.hearer(cluster.node(id), at, 0))
+    // Where no single member is believed, all are asked. Of twins, the client reaches the copy that its own member
+    // hears.
+    for (const id of this.#needed > 1 ? ids : [at])
+      this.#send(request, attempt, cluster.twins.hearer(cluster.node(id), at, 0))
     // A store would carry out a write twice.
     if (store) return
     cluster.call(cluster.nowMs + RESEND_ELECTIONS * timing.electionTicks * timing.tickMs, () => {
@@ -163,16 +204,28 @@ class Actor {
 
   #send(request: Request, attempt: number, node: SimulatedNode): void {
     const cluster = this.#cluster
-    const done = (outcome: Outcome): void => { cluster.call(cluster.nowMs + WAY_MS, () => { this.#heard(request, attempt, node.id, outcome) }) }
+    const done = (outcome: Outcome): void => {
+      cluster.call(cluster.nowMs + WAY_MS, () => {
+        this.#heard(request, attempt, node.id, outcome)
+      })
+    }
     request.open++
     // A process that is down refuses the connection.
     if (!node.isUp) return done({ kind: 'busy' })
     const positions = this.plan.hasSession === false ? new SessionPositions() : this.#positions
     const demand = this.#needed > 1 ? undefined : positions.demand(request.level)
-    cluster.queue.push(cluster.nowMs + WAY_MS, EVENTS.request, node, 0, 0, this.plan.name, ({ driver }: SimulatedNode) => {
-      if (request.step.f === 'read') driver?.read(request.bytes, done, undefined, demand)
-      else driver?.propose(request.bytes, done, undefined, demand)
-    })
+    cluster.queue.push(
+      cluster.nowMs + WAY_MS,
+      EVENTS.request,
+      node,
+      0,
+      0,
+      this.plan.name,
+      ({ driver }: SimulatedNode) => {
+        if (request.step.f === 'read') driver?.read(request.bytes, done, undefined, demand)
+        else driver?.propose(request.bytes, done, undefined, demand)
+      },
+    )
   }
 
   #heard(request: Request, attempt: number, nodeId: string, outcome: Outcome): void {
@@ -182,7 +235,11 @@ class Actor {
       if (value === undefined) return
       const { replies } = request.note
       replies[nodeId] = value
-      if (request.isEnded || Object.values(replies).filter((each) => shown(each) === shown(value)).length < this.#needed) return
+      if (
+        request.isEnded ||
+        Object.values(replies).filter((each) => shown(each) === shown(value)).length < this.#needed
+      )
+        return
       if (outcome.kind === 'applied') this.#positions.wrote(outcome.standing?.position ?? null)
       else this.#positions.read(outcome.standing?.position ?? null)
       request.note.node = nodeId
@@ -192,8 +249,13 @@ class Actor {
     request.open--
     if (request.isEnded || attempt !== request.attempt || this.#needed > 1) return
     if (outcome.kind === 'unmet' && outcome.why === 'level-refused') request.level = 'eventual'
-    this.#leader = outcome.kind === 'not-leader' && outcome.leaderId !== null ? cluster.ids.indexOf(outcome.leaderId) : this.#leader + 1
+    this.#leader =
+      outcome.kind === 'not-leader' && outcome.leaderId !== null
+        ? cluster.ids.indexOf(outcome.leaderId)
+        : this.#leader + 1
     request.attempt++
-    cluster.call(cluster.nowMs + RETRY_MS, () => { this.attempt(request) })
+    cluster.call(cluster.nowMs + RETRY_MS, () => {
+      this.attempt(request)
+    })
   }
 }

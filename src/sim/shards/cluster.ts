@@ -18,7 +18,9 @@ import type { ShardEvent } from './types'
 import { groupInWords } from './words'
 
 export const CLUSTER_ID = 'simulated'
-/** The address of the operator, and of the client that fills the store, runs the script and reads all keys at the end. */
+/**
+ * The address of the operator, and of the client that fills the store, runs the script and reads all keys at the end.
+ */
 export const OPERATOR = 'operator'
 const RAFT = raftProtocol({ ...RAFT_OPTIONS, promoteWithinEntries: 20 })
 const SOURCE = 'docs/simulator.md, what is always checked'
@@ -33,7 +35,9 @@ export class ShardCluster {
   readonly plan: ShardPlan
   readonly queue = new EventQueue<null>()
   readonly trace = new Trace(null)
-  readonly steps = new Steps((atMs, run) => { this.call(atMs, run) })
+  readonly steps = new Steps((atMs, run) => {
+    this.call(atMs, run)
+  })
   readonly network: Network
   readonly nodes: readonly ShardNode[]
   /** Of the nodes, the clients and the operator. */
@@ -61,11 +65,19 @@ export class ShardCluster {
     this.#onEvent = onEvent
     this.nodes = Array.from({ length: plan.nodes }, (_, i) => new ShardNode(`n${i + 1}`, this))
     this.#byId = new Map(this.nodes.map((node) => [node.id, node]))
-    this.addresses = [...this.#byId.keys(), OPERATOR, ...Array.from({ length: plan.workload.clients }, (_, i) => `c${i + 1}`)]
+    this.addresses = [
+      ...this.#byId.keys(),
+      OPERATOR,
+      ...Array.from({ length: plan.workload.clients }, (_, i) => `c${i + 1}`),
+    ]
     this.network = new Network(plan.network, plan.synchrony, this.addresses, plan.seed)
     this.#members = this.nodes.map(({ id }, i) => ({ id, name: id, address: id, voter: i < (plan.nodes >= 5 ? 5 : 3) }))
     this.#lateDraws = streamOf(plan.seed, 'lateness')
-    const table = firstTable(plan.groups, this.nodes.map(({ id }) => ({ id, zone: null })), plan.commit)
+    const table = firstTable(
+      plan.groups,
+      this.nodes.map(({ id }) => ({ id, zone: null })),
+      plan.commit,
+    )
     assert(table.ok, 'a plan has 3 nodes or more, and 1 to 32 groups')
     this.firstTable = table.value
   }
@@ -90,7 +102,10 @@ export class ShardCluster {
     if (!(error instanceof Error)) throw error
     const where = (error.stack ?? '').split('\n')[1]?.trim().split(' (')[0] ?? ''
     const invariant = error instanceof AssertionError ? 'Assertion' : 'No Exception'
-    this.fail({ invariant, source: 'the code itself', message: `${node?.id ?? 'A client'}: ${error.message} ${where}` }, node?.id ?? null)
+    this.fail(
+      { invariant, source: 'the code itself', message: `${node?.id ?? 'A client'}: ${error.message} ${where}` },
+      node?.id ?? null,
+    )
     if (node !== null) this.crash(node)
   }
 
@@ -100,13 +115,18 @@ export class ShardCluster {
       const status = member?.driverOf(group)?.machine.status()
       return status?.isLeader === true ? status.term : 0
     }
-    return this.nodes.reduce<ShardNode | null>((best, node) => (termOf(node) > (best ? termOf(best) : 0) ? node : best), null)
+    return this.nodes.reduce<ShardNode | null>(
+      (best, node) => (termOf(node) > (best ? termOf(best) : 0) ? node : best),
+      null,
+    )
   }
 
   /** Returns the voters of a group by the word of its leader, or of any member. */
   votersOf(group: number): readonly ShardNode[] {
-    const driver = (this.leaderOf(group) ?? this.nodes.find(({ member }) => member?.driverOf(group)))?.member?.driverOf(group)
-    return driver?.machine.members.flatMap(({ id, voter }) => (voter ? this.#byId.get(id) ?? [] : [])) ?? []
+    const driver = (this.leaderOf(group) ?? this.nodes.find(({ member }) => member?.driverOf(group)))?.member?.driverOf(
+      group,
+    )
+    return driver?.machine.members.flatMap(({ id, voter }) => (voter ? (this.#byId.get(id) ?? []) : [])) ?? []
   }
 
   /** Returns by how long a fault in force delays this request or a copy of it; null if none does. */
@@ -131,9 +151,16 @@ export class ShardCluster {
       if (this.network.isCut(from, to)) return void counts.messagesDropped++
       counts.messagesDelivered++
       this.clients.get(to)?.(from, frame)
-      this.#byId.get(to)?.turn((member) => { member.receive(from, frame, group) })
+      this.#byId.get(to)?.turn((member) => {
+        member.receive(from, frame, group)
+      })
     }
-    const lateMs = (kind === 'call' ? this.drawLateMs('late-requests') : this.clients.has(to) ? this.drawLateMs('late-answers') : null) ?? 0
+    const lateMs =
+      (kind === 'call'
+        ? this.drawLateMs('late-requests')
+        : this.clients.has(to)
+          ? this.drawLateMs('late-answers')
+          : null) ?? 0
     this.call(sent.delivery.atMs + lateMs, arrive)
     if (sent.delivery.isReordered) counts.messagesReordered++
     if (sent.duplicate === null) return
@@ -158,7 +185,16 @@ export class ShardCluster {
   }
 
   #start(node: ShardNode): void {
-    const rotten = (why: string): void => { this.fail({ invariant: 'Crash Recovery', source: SOURCE, message: `${node.id} does not start on an undamaged disk: ${why}` }, node.id) }
+    const rotten = (why: string): void => {
+      this.fail(
+        {
+          invariant: 'Crash Recovery',
+          source: SOURCE,
+          message: `${node.id} does not start on an undamaged disk: ${why}`,
+        },
+        node.id,
+      )
+    }
     const configurationLog = node.openLog(CONFIGURATION_GROUP)
     if (!configurationLog.ok) return rotten(configurationLog.error.message)
     const found = new Map<number, GroupLog & { readonly founders: readonly string[] }>()
@@ -169,7 +205,13 @@ export class ShardCluster {
     }
     const random = streamOf(this.plan.seed, `member ${node.id} ${node.incarnation}`)
     const opened = ShardMember.open({
-      ...this.#portsOf(node), random, configurationLog: configurationLog.value, logs: node.logs(found), onStopped: ({ message }) => { rotten(message) },
+      ...this.#portsOf(node),
+      random,
+      configurationLog: configurationLog.value,
+      logs: node.logs(found),
+      onStopped: ({ message }) => {
+        rotten(message)
+      },
     })
     if (!opened.ok) return rotten(opened.error.message)
     node.member = opened.value
@@ -177,7 +219,10 @@ export class ShardCluster {
     const tick = (): void => {
       if (node.incarnation !== incarnation) return
       this.call(this.nowMs + this.plan.timing.tickMs / node.rate, tick)
-      if (node.held.paused === 0) node.turn((member) => { member.tick() })
+      if (node.held.paused === 0)
+        node.turn((member) => {
+          member.tick()
+        })
     }
     this.call(this.nowMs + random.next() * this.plan.timing.tickMs, tick)
   }
@@ -186,26 +231,53 @@ export class ShardCluster {
     const { timing, snapshotAfterEntries, pageBytes, commitTimes } = this.plan
     const { id, incarnation } = node
     return {
-      clusterId: CLUSTER_ID, nodeId: id, members: this.#members, firstTable: this.firstTable, timing, commitTimes, protocol: () => RAFT,
-      limits: { snapshotAfterEntries, snapshotExpansion: 0, trailingEntriesMax: Math.ceil(snapshotAfterEntries / 4), snapshotChunkBytes: 2_000 },
+      clusterId: CLUSTER_ID,
+      nodeId: id,
+      members: this.#members,
+      firstTable: this.firstTable,
+      timing,
+      commitTimes,
+      protocol: () => RAFT,
+      limits: {
+        snapshotAfterEntries,
+        snapshotExpansion: 0,
+        trailingEntriesMax: Math.ceil(snapshotAfterEntries / 4),
+        snapshotChunkBytes: 2_000,
+      },
       moveLimits: { pageBytesMin: pageBytes, pageBytesMax: 4 * pageBytes, fewBytes: 4 * pageBytes },
       nowMs: () => node.clockMs,
-      after: (ms, run) => { node.turnAt(this.nowMs + ms / node.rate, run) },
+      after: (ms, run) => {
+        node.turnAt(this.nowMs + ms / node.rate, run)
+      },
       freeBytes: () => (node.held.low > 0 ? 0 : null),
-      requestFlush: (group) => { node.due.add(group) },
+      requestFlush: (group) => {
+        node.due.add(group)
+      },
       send: (to, group, frame, kind) => {
         // A fault that waited for a step comes before the answer to that step.
-        if (this.steps.isStriking) this.call(this.nowMs, () => { if (node.incarnation === incarnation) this.send(id, to, group, frame, kind) })
+        if (this.steps.isStriking)
+          this.call(this.nowMs, () => {
+            if (node.incarnation === incarnation) this.send(id, to, group, frame, kind)
+          })
         else this.send(id, to, group, frame, kind)
       },
-      onOpened: (group, _driver, machine) => { node.machines.set(group, machine) },
-      onApply: (group, index, command, reply) => { this.watcher?.applied(node, group, index, command, reply) },
-      onRestored: () => { if (node.member !== null) this.trace.did('group-snapshot-installed') },
-      onEvent: (event, group) => { this.#noticed(id, group, event) },
+      onOpened: (group, _driver, machine) => {
+        node.machines.set(group, machine)
+      },
+      onApply: (group, index, command, reply) => {
+        this.watcher?.applied(node, group, index, command, reply)
+      },
+      onRestored: () => {
+        if (node.member !== null) this.trace.did('group-snapshot-installed')
+      },
+      onEvent: (event, group) => {
+        this.#noticed(id, group, event)
+      },
     }
   }
 
   #noticed(id: string, group: number, event: MachineEvent): void {
-    if (event.kind === 'role-changed' && event.role === 'leader') this.tell('leader', `${id} leads ${groupInWords(group)}`, { group })
+    if (event.kind === 'role-changed' && event.role === 'leader')
+      this.tell('leader', `${id} leads ${groupInWords(group)}`, { group })
   }
 }

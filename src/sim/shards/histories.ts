@@ -1,5 +1,12 @@
 /** What the clients asked and were told: one history for each promise. */
-import { checkBank, HistoryRecorder, listAppendCheck, parseTransactions, type History, type Value } from '../../core/checker'
+import {
+  checkBank,
+  HistoryRecorder,
+  listAppendCheck,
+  parseTransactions,
+  type History,
+  type Value,
+} from '../../core/checker'
 import { judge, type Judgement } from '../judge'
 import type { Broken } from '../ledger'
 import { judgeAt } from '../workload/levels'
@@ -21,7 +28,13 @@ export class Histories {
   }
 
   /** Records the beginning of a request, and returns what records its end. */
-  invoke(name: HistoryName, client: string, f: string, key: string | null, input: Value): (ending: Ending, output?: Value) => void {
+  invoke(
+    name: HistoryName,
+    client: string,
+    f: string,
+    key: string | null,
+    input: Value,
+  ): (ending: Ending, output?: Value) => void {
     const cluster = this.#cluster
     const kept = this.#kept.get(name) ?? { recorder: new HistoryRecorder(), voided: new Set<number>() }
     this.#kept.set(name, kept)
@@ -30,14 +43,20 @@ export class Histories {
       if (ending === 'void') kept.voided.add(id)
       else kept.recorder.complete(id, ending, output, cluster.nowMs)
       cluster.trace.hash.text(`${ending} ${JSON.stringify(output)}`)
-      cluster.trace.counts[ending === 'ok' ? 'operationsOk' : ending === 'info' ? 'operationsUnknown' : 'operationsFailed']++
+      cluster.trace.counts[
+        ending === 'ok' ? 'operationsOk' : ending === 'info' ? 'operationsUnknown' : 'operationsFailed'
+      ]++
     }
   }
 
   judge(): Judgement {
     const objects = judge(this.#history('objects'))
-    const broken = objects.broken ?? judgeAt(this.#history('read-your-writes'), 'read-your-writes').broken ?? judgeAt(this.#history('causal'), 'causal').broken
-      ?? this.#judgeLists() ?? this.#judgeBank()
+    const broken =
+      objects.broken ??
+      judgeAt(this.#history('read-your-writes'), 'read-your-writes').broken ??
+      judgeAt(this.#history('causal'), 'causal').broken ??
+      this.#judgeLists() ??
+      this.#judgeBank()
     return { verdict: broken === null ? objects.verdict : 'violated', broken }
   }
 
@@ -47,7 +66,11 @@ export class Histories {
   }
 
   #judgeLists(): Broken | null {
-    const broken = (message: string): Broken => ({ invariant: 'Strict Serializability', source: 'Kingsbury and Alvaro 2020', message })
+    const broken = (message: string): Broken => ({
+      invariant: 'Strict Serializability',
+      source: 'Kingsbury and Alvaro 2020',
+      message,
+    })
     const transactions = parseTransactions(this.#history('lists'))
     if ('expected' in transactions) return broken(`The checker expected ${transactions.expected}.`)
     const check = listAppendCheck(transactions)
@@ -60,7 +83,16 @@ export class Histories {
   }
 
   #judgeBank(): Broken | null {
-    const { verdict, sentence } = checkBank(this.#history('bank'), BigInt(FIRST_BALANCE * this.#cluster.plan.workload.keys))
-    return verdict === 'violated' ? { invariant: 'Constant Sum', source: "Jepsen's bank", message: sentence ?? 'The sum of the accounts has changed.' } : null
+    const { verdict, sentence } = checkBank(
+      this.#history('bank'),
+      BigInt(FIRST_BALANCE * this.#cluster.plan.workload.keys),
+    )
+    return verdict === 'violated'
+      ? {
+          invariant: 'Constant Sum',
+          source: "Jepsen's bank",
+          message: sentence ?? 'The sum of the accounts has changed.',
+        }
+      : null
   }
 }

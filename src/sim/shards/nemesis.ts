@@ -8,7 +8,11 @@ import { shardFaultInWords } from './words'
 type Undo = () => void
 type Harm = Extract<ShardFault, { whom: Whom }>
 
-const allOf = (undos: readonly Undo[]): Undo => () => { for (const undo of undos) undo() }
+const allOf =
+  (undos: readonly Undo[]): Undo =>
+  () => {
+    for (const undo of undos) undo()
+  }
 
 export class ShardNemesis {
   /** When the last of the faults that have begun ends. */
@@ -20,15 +24,24 @@ export class ShardNemesis {
   constructor(cluster: ShardCluster, crashClients: () => Undo) {
     this.#cluster = cluster
     this.#crashClients = crashClients
-    this.#disturbances = new Disturbances(cluster.network, cluster.nodes.map(({ id }) => id))
-    for (const [at, fault] of cluster.plan.faults.entries()) cluster.steps.schedule(fault, () => { this.#strike(fault, at) })
+    this.#disturbances = new Disturbances(
+      cluster.network,
+      cluster.nodes.map(({ id }) => id),
+    )
+    for (const [at, fault] of cluster.plan.faults.entries())
+      cluster.steps.schedule(fault, () => {
+        this.#strike(fault, at)
+      })
   }
 
   #strike(fault: ShardFault, at: number): void {
     const cluster = this.#cluster
     const nodes = 'whom' in fault ? this.#nodesOf(fault.whom) : cluster.nodes
     if (nodes.length === 0) return
-    const words = shardFaultInWords(fault, nodes.map(({ id }) => id))
+    const words = shardFaultInWords(
+      fault,
+      nodes.map(({ id }) => id),
+    )
     const group = 'whom' in fault && typeof fault.whom !== 'string' ? cluster.steps.groupOf(fault.whom.group) : null
     const about = group === null ? {} : { group, fault: { kind: fault.kind, nodes: nodes.map(({ id }) => id) } }
     cluster.tell('fault', words, about)
@@ -48,33 +61,58 @@ export class ShardNemesis {
     const group = cluster.steps.groupOf(whom.group)
     if (group === null) return []
     const leader = cluster.leaderOf(group)
-    const groupsOf = ({ member }: ShardNode): number => member?.table.groups.filter(({ id }) => member.driverOf(id) !== undefined).length ?? 0
+    const groupsOf = ({ member }: ShardNode): number =>
+      member?.table.groups.filter(({ id }) => member.driverOf(id) !== undefined).length ?? 0
     // Members of few groups come first, so that the fault costs other groups as little as it can.
-    const followers = cluster.votersOf(group).filter((node) => node !== leader).sort((one, other) => groupsOf(one) - groupsOf(other))
+    const followers = cluster
+      .votersOf(group)
+      .filter((node) => node !== leader)
+      .sort((one, other) => groupsOf(one) - groupsOf(other))
     const all = leader === null ? followers : [leader, ...followers]
     switch (whom.who) {
-      case 'leader': return all.slice(0, 1)
-      case 'follower': return all.slice(1, 2)
-      case 'majority': return all.slice(0, Math.floor(all.length / 2) + 1)
-      case 'all': return all
+      case 'leader':
+        return all.slice(0, 1)
+      case 'follower':
+        return all.slice(1, 2)
+      case 'majority':
+        return all.slice(0, Math.floor(all.length / 2) + 1)
+      case 'all':
+        return all
     }
   }
 
   #begin(fault: ShardFault, at: number, nodes: readonly ShardNode[]): Undo | null {
     const cluster = this.#cluster
     switch (fault.kind) {
-      case 'blackout': return allOf(nodes.map((node) => this.#takeDown(node, true)))
-      case 'client-crash': return this.#crashClients()
+      case 'blackout':
+        return allOf(nodes.map((node) => this.#takeDown(node, true)))
+      case 'client-crash':
+        return this.#crashClients()
       case 'late-requests':
       case 'late-answers':
       case 'late-copies':
         cluster.lateness.add(fault)
-        return () => { cluster.lateness.delete(fault) }
+        return () => {
+          cluster.lateness.delete(fault)
+        }
       case 'cut': {
         const others = cluster.addresses.filter((id) => !nodes.some((node) => node.id === id))
-        return this.#disturbances.cut(nodes.flatMap(({ id }) => others.flatMap((other) => [[id, other], [other, id]] as const)))
+        return this.#disturbances.cut(
+          nodes.flatMap(({ id }) =>
+            others.flatMap(
+              (other) =>
+                [
+                  [id, other],
+                  [other, id],
+                ] as const,
+            ),
+          ),
+        )
       }
-      default: return 'whom' in fault ? allOf(nodes.map((node) => this.#harm(fault, node))) : this.#disturbances.begin(fault, at, cluster.nowMs)
+      default:
+        return 'whom' in fault
+          ? allOf(nodes.map((node) => this.#harm(fault, node)))
+          : this.#disturbances.begin(fault, at, cluster.nowMs)
     }
   }
 
@@ -82,7 +120,9 @@ export class ShardNemesis {
     node.held.down++
     this.#cluster.crash(node)
     if (losesPower) for (const disk of node.disks.values()) disk.losePower()
-    return () => { if (--node.held.down === 0) this.#cluster.start(node) }
+    return () => {
+      if (--node.held.down === 0) this.#cluster.start(node)
+    }
   }
 
   #harm(fault: Harm, node: ShardNode): Undo {
@@ -91,11 +131,16 @@ export class ShardNemesis {
     switch (fault.kind) {
       case 'pause':
         held.paused++
-        return () => { if (--held.paused === 0) node.resume() }
+        return () => {
+          if (--held.paused === 0) node.resume()
+        }
       case 'disk-low':
         held.low++
-        return () => { held.low-- }
-      case 'disk-lies': return allOf([...node.disks].filter(([group]) => (onlyGroup ?? group) === group).map(([, disk]) => disk.lie()))
+        return () => {
+          held.low--
+        }
+      case 'disk-lies':
+        return allOf([...node.disks].filter(([group]) => (onlyGroup ?? group) === group).map(([, disk]) => disk.lie()))
       case 'disk-stall':
         for (const disk of node.disks.values()) disk.stalledUntilMs = this.#cluster.nowMs + fault.untilMs - fault.atMs
         return () => undefined
@@ -104,8 +149,11 @@ export class ShardNemesis {
         return () => undefined
       case 'clock-drift':
         node.setClock(fault.rate)
-        return () => { node.setClock(rate) }
-      default: return this.#takeDown(node, fault.kind === 'power-loss')
+        return () => {
+          node.setClock(rate)
+        }
+      default:
+        return this.#takeDown(node, fault.kind === 'power-loss')
     }
   }
 }

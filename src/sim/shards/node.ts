@@ -1,4 +1,6 @@
-/** One machine of a sharded cluster: its process, which comes and goes, its steady clock, and one log for each group. */
+/**
+ * One machine of a sharded cluster: its process, which comes and goes, its steady clock, and one log for each group.
+ */
 import { fail, ok, type Result } from '../../core/base'
 import type { StateMachine } from '../../core/statemachine'
 import type { GroupLog, GroupLogs, ShardMember } from '../../runtime/shards'
@@ -69,7 +71,10 @@ export class ShardNode {
     const { member } = this
     if (member === null) return
     if (this.held.paused > 0) {
-      if (this.#inbox.length < INBOX_MAX) this.#inbox.push(() => { this.turn(input) })
+      if (this.#inbox.length < INBOX_MAX)
+        this.#inbox.push(() => {
+          this.turn(input)
+        })
       return
     }
     try {
@@ -87,7 +92,9 @@ export class ShardNode {
   /** Runs a turn at this true time, unless the process has ended by then. */
   turnAt(atMs: number, input: (member: ShardMember) => void): void {
     const { incarnation } = this
-    this.#world.call(atMs, () => { if (this.incarnation === incarnation) this.turn(input) })
+    this.#world.call(atMs, () => {
+      if (this.incarnation === incarnation) this.turn(input)
+    })
   }
 
   resume(): void {
@@ -106,11 +113,15 @@ export class ShardNode {
   openLog(group: number): Result<GroupLog, 'corrupt'> {
     const disk = this.disks.get(group) ?? this.#newDisk(group)
     const recovered = disk.start()
-    return recovered.ok ? ok({ storage: disk.log, recovered: recovered.value }) : fail('corrupt', recovered.error.message)
+    return recovered.ok
+      ? ok({ storage: disk.log, recovered: recovered.value })
+      : fail('corrupt', recovered.error.message)
   }
 
   logs(found: GroupLogs['found']): GroupLogs {
-    const soon = (run: () => void): void => { this.turnAt(this.#world.nowMs + this.#world.plan.disk.flushMinMs, run) }
+    const soon = (run: () => void): void => {
+      this.turnAt(this.#world.nowMs + this.#world.plan.disk.flushMinMs, run)
+    }
     const close = (group: number): void => {
       this.#openings.set(group, (this.#openings.get(group) ?? 0) + 1)
       this.disks.get(group)?.crash()
@@ -141,16 +152,24 @@ export class ShardNode {
   #newDisk(group: number): SimulatedDisk {
     const { plan } = this.#world
     const name = `${this.id} group ${group}`
-    const disk: SimulatedDisk = new SimulatedDisk(name, plan.disk, streamOf(plan.seed, `disk ${name}`), () => this.#world.nowMs, (atMs, run) => {
-      const opening = this.#openings.get(group)
-      this.turnAt(atMs, () => {
-        if (this.#openings.get(group) !== opening) return
-        const { flushes } = disk
-        run()
-        this.#world.trace.counts.flushes += disk.flushes - flushes
-        disk.endTurn()
-      })
-    }, undefined, Math.max(SEGMENT_BYTES, PAGES_PER_SEGMENT * plan.pageBytes))
+    const disk: SimulatedDisk = new SimulatedDisk(
+      name,
+      plan.disk,
+      streamOf(plan.seed, `disk ${name}`),
+      () => this.#world.nowMs,
+      (atMs, run) => {
+        const opening = this.#openings.get(group)
+        this.turnAt(atMs, () => {
+          if (this.#openings.get(group) !== opening) return
+          const { flushes } = disk
+          run()
+          this.#world.trace.counts.flushes += disk.flushes - flushes
+          disk.endTurn()
+        })
+      },
+      undefined,
+      Math.max(SEGMENT_BYTES, PAGES_PER_SEGMENT * plan.pageBytes),
+    )
     this.disks.set(group, disk)
     return disk
   }

@@ -1,4 +1,7 @@
-/** The liveness phase. Once all faults have ended, everything must end, nothing may stay locked, and all replicas must become equal. */
+/**
+ * The liveness phase. Once all faults have ended, everything must end, nothing may stay locked, and all replicas must
+ * become equal.
+ */
 import { CONFIGURATION_GROUP, isPlanRunning, ownerOf, SLOTS } from '../../core/shards'
 import type { Clients } from './clients'
 import type { ShardCluster } from './cluster'
@@ -16,9 +19,12 @@ export function unfinished(cluster: ShardCluster, oracle: Oracle, clients: Clien
     if (shard.ledger.hasWork) return `group ${id} has not ended its transactions and sagas`
     if (shard.status().move !== null) return `group ${id} still has a part in a move`
     const voters = cluster.votersOf(id).map((node) => node.id)
-    if ([voters, members].some((each) => each.length !== wanted.length || !wanted.every((node) => each.includes(node)))) return `group ${id} does not have the members ${wanted.join(', ')}`
+    if ([voters, members].some((each) => each.length !== wanted.length || !wanted.every((node) => each.includes(node))))
+      return `group ${id} does not have the members ${wanted.join(', ')}`
   }
-  for (let slot = 0; slot < SLOTS; slot++) if (oracle.contents.ownerOf(slot) !== ownerOf(table, slot)) return `group ${ownerOf(table, slot)} does not serve its slot ${slot}`
+  for (let slot = 0; slot < SLOTS; slot++)
+    if (oracle.contents.ownerOf(slot) !== ownerOf(table, slot))
+      return `group ${ownerOf(table, slot)} does not serve its slot ${slot}`
   for (const { id } of table.groups) {
     const leftover = oracle.contents.audit(oracle.shard(id))
     if (leftover !== null) return `group ${id} has not forgotten ${leftover}`
@@ -34,7 +40,8 @@ export function unequal(cluster: ShardCluster, oracle: Oracle): string | null {
       const entry = groups.find((each) => each.id === group)
       const driver = member?.driverOf(group)
       if (group === CONFIGURATION_GROUP || entry?.wanted.includes(id) === true) {
-        if (driver?.state.hash() !== oracle.hashOf(group)) return `${id} does not have the newest state of ${groupInWords(group)}`
+        if (driver?.state.hash() !== oracle.hashOf(group))
+          return `${id} does not have the newest state of ${groupInWords(group)}`
       } else if (driver !== undefined) return `${id} still runs group ${group}`
       else if (entry === undefined) return `${id} still keeps the log of group ${group}, which has ended`
     }

@@ -85,13 +85,29 @@ export class ShardSimulation {
     const { trace, violations } = this.#cluster
     const { table, commits, contents } = this.#oracle
     const first: Violation | null = violations[0] ?? null
-    const isForetold = first?.invariant === 'Atomic' && plan.commit === 'three-phase' && plan.synchrony.kind !== 'synchronous'
+    const isForetold =
+      first?.invariant === 'Atomic' && plan.commit === 'three-phase' && plan.synchrony.kind !== 'synchronous'
     return {
-      plan, violation: isForetold ? null : first, mixedOutcome: isForetold ? first : null, violations: [...violations],
-      virtualMs: this.nowMs, replayHash: trace.hash.toString(), counts: { ...trace.counts }, coverage: trace.coverage(), linearizability: this.#verdict,
-      stateHash: this.#isOver ? [CONFIGURATION_GROUP, ...table.groups.map(({ id }) => id)].map((group) => this.#oracle.hashOf(group)).join(' ') : null,
+      plan,
+      violation: isForetold ? null : first,
+      mixedOutcome: isForetold ? first : null,
+      violations: [...violations],
+      virtualMs: this.nowMs,
+      replayHash: trace.hash.toString(),
+      counts: { ...trace.counts },
+      coverage: trace.coverage(),
+      linearizability: this.#verdict,
+      stateHash: this.#isOver
+        ? [CONFIGURATION_GROUP, ...table.groups.map(({ id }) => id)]
+            .map((group) => this.#oracle.hashOf(group))
+            .join(' ')
+        : null,
       figures: {
-        ...commits.figures, table, keysMoved: contents.keysMoved, writeMsMax: this.#clients.writeMsMax, answers: [...this.#clients.answers],
+        ...commits.figures,
+        table,
+        keysMoved: contents.keysMoved,
+        writeMsMax: this.#clients.writeMsMax,
+        answers: [...this.#clients.answers],
         keysByGroup: Object.fromEntries(table.groups.map(({ id }) => [id, this.#oracle.shard(id).describe().keys])),
       },
     }
@@ -105,22 +121,44 @@ export class ShardSimulation {
   moment(): ClusterMoment {
     const { nodes } = this.#cluster
     return {
-      clusterId: CLUSTER_ID, atMs: this.nowMs, expected: nodes.map(({ id }) => ({ id, name: id, endpoint: id, voter: true })), observations: nodes.map((node) => this.#observe(node)),
+      clusterId: CLUSTER_ID,
+      atMs: this.nowMs,
+      expected: nodes.map(({ id }) => ({ id, name: id, endpoint: id, voter: true })),
+      observations: nodes.map((node) => this.#observe(node)),
     }
   }
 
   #observe({ id, member, held }: ShardNode): NodeObservation {
     const { nodes, network } = this.#cluster
-    const about = { clusterId: CLUSTER_ID, nodeId: id, name: id, atMs: this.nowMs, source: { endpoint: id, path: 'simulated' as const } }
+    const about = {
+      clusterId: CLUSTER_ID,
+      nodeId: id,
+      name: id,
+      atMs: this.nowMs,
+      source: { endpoint: id, path: 'simulated' as const },
+    }
     if (member === null) return silentObservation(about, 'ended', 'Its process has ended.')
     if (held.paused > 0) return silentObservation(about, 'timeout', 'It is paused.')
     const [none, unsupported] = [unknown('not-measured'), unknown('not-supported')]
     return {
-      ...about, rttMs: none, reachability: 'ok', groups: member.describe(), alarms: [], version: unsupported, extras: {},
+      ...about,
+      rttMs: none,
+      reachability: 'ok',
+      groups: member.describe(),
+      alarms: [],
+      version: unsupported,
+      extras: {},
       storage: { usedBytes: none, inUseBytes: unsupported, quotaBytes: unsupported },
-      links: nodes.filter((other) => other.id !== id).map((other) => ({
-        peerId: other.id, connected: other.member !== null && !network.isCut(id, other.id), rttMs: none, bytesPerSecond: none, messagesPerSecond: {}, silentForMs: none,
-      })),
+      links: nodes
+        .filter((other) => other.id !== id)
+        .map((other) => ({
+          peerId: other.id,
+          connected: other.member !== null && !network.isCut(id, other.id),
+          rttMs: none,
+          bytesPerSecond: none,
+          messagesPerSecond: {},
+          silentForMs: none,
+        })),
     }
   }
 
@@ -130,12 +168,21 @@ export class ShardSimulation {
     const stuck = open ?? (this.#hasReadAll ? null : 'a new client cannot read all keys')
     const apart = stuck === null ? unequal(cluster, oracle) : null
     if ((stuck ?? apart) !== null && this.nowMs < untilMs) {
-      if (open === null && !this.#hasReadAll) this.#clients.readAll((areAnswered) => { this.#hasReadAll = areAnswered })
-      return cluster.call(this.nowMs + LOOK_EVERY_MS, () => { this.#settle(untilMs) })
+      if (open === null && !this.#hasReadAll)
+        this.#clients.readAll((areAnswered) => {
+          this.#hasReadAll = areAnswered
+        })
+      return cluster.call(this.nowMs + LOOK_EVERY_MS, () => {
+        this.#settle(untilMs)
+      })
     }
     this.#isOver = true
     if ((stuck ?? apart) !== null) {
-      return cluster.fail({ invariant: stuck === null ? 'Convergence' : 'Progress', source: SOURCE, message: `${this.plan.livenessMs / 1000} s after the last fault, ${stuck ?? apart}.` })
+      return cluster.fail({
+        invariant: stuck === null ? 'Convergence' : 'Progress',
+        source: SOURCE,
+        message: `${this.plan.livenessMs / 1000} s after the last fault, ${stuck ?? apart}.`,
+      })
     }
     cluster.tell('phase', 'Everything has ended, no key is locked, and all replicas are equal')
     oracle.sagas.judgeEnds()

@@ -1,4 +1,7 @@
-/** Begins what a plan schedules, at its time or at the step that it waits for, and knows which groups had a part in the latest steps. */
+/**
+ * Begins what a plan schedules, at its time or at the step that it waits for, and knows which groups had a part in the
+ * latest steps.
+ */
 import { CONFIGURATION_GROUP } from '../../core/shards'
 import type { GroupName, Step, Timed } from './plan'
 
@@ -44,7 +47,7 @@ export class Steps {
 
   /** Null if no group has had that part yet. */
   groupOf(name: GroupName): number | null {
-    return typeof name === 'number' ? name : this.#parts[name] ?? null
+    return typeof name === 'number' ? name : (this.#parts[name] ?? null)
   }
 
   stop(): void {

@@ -44,7 +44,11 @@ export function shrinkShards(whole: ShardPlan, runsMax: number): ShrunkShards | 
   for (const change of [{ network }, { disk }, { clocks }, { snapshotAfterEntries }]) keeps(change)
   minimise(plan.faults, (faults) => keeps({ faults }), isSpent)
   minimise(plan.changes, (changes) => keeps({ changes }), isSpent)
-  minimise(Object.entries(plan.workload.mix), (mix) => keeps({ workload: { ...plan.workload, mix: Object.fromEntries(mix) } }), isSpent)
+  minimise(
+    Object.entries(plan.workload.mix),
+    (mix) => keeps({ workload: { ...plan.workload, mix: Object.fromEntries(mix) } }),
+    isSpent,
+  )
   for (let clients = 1; clients < plan.workload.clients; clients++) keeps({ workload: { ...plan.workload, clients } })
   return { plan, violation, runs, story: storyOf(plan).slice(-STORY_LINES_MAX) }
 }

@@ -55,7 +55,10 @@ export interface ShardReport extends Omit<SimulationReport, 'plan' | 'liveness'>
   readonly plan: ShardPlan
   /** With `isGoingOn`: the first violation of each invariant. */
   readonly violations: readonly Violation[]
-  /** Three-phase commit broke *Atomic* in a plan that is not synchronous. The theory expects that, so `violation` is null. */
+  /**
+   * Three-phase commit broke *Atomic* in a plan that is not synchronous. The theory expects that, so `violation` is
+   * null.
+   */
   readonly mixedOutcome: Violation | null
   readonly figures: ShardFigures
 }

@@ -3,7 +3,8 @@ import { CONFIGURATION_GROUP } from '../../core/shards'
 import { faultInWords } from '../nemesis'
 import type { ShardFault, ShardPlan, TableWish, Timed, Whom } from './plan'
 
-export const groupInWords = (group: number): string => (group === CONFIGURATION_GROUP ? 'the configuration group' : `group ${group}`)
+export const groupInWords = (group: number): string =>
+  group === CONFIGURATION_GROUP ? 'the configuration group' : `group ${group}`
 export const lineAt = (atMs: number, text: string): string => `${(atMs / 1000).toFixed(3).padStart(9)} s  ${text}`
 
 function whomInWords(whom: Whom): string {
@@ -13,37 +14,74 @@ function whomInWords(whom: Whom): string {
 }
 
 const HARMS = {
-  'crash': 'kill -9 of', 'power-loss': 'Power loss of', 'pause': 'A pause of', 'cut': 'The network cuts off', 'disk-stall': 'A stalled disk at', 'disk-low': 'A disk that is nearly full at',
+  crash: 'kill -9 of',
+  'power-loss': 'Power loss of',
+  pause: 'A pause of',
+  cut: 'The network cuts off',
+  'disk-stall': 'A stalled disk at',
+  'disk-low': 'A disk that is nearly full at',
   'disk-lies': 'A disk that lies about flushes at',
 } as const
 
 /** `struck` are the nodes that the fault has met. */
 export function shardFaultInWords(fault: ShardFault, struck?: readonly string[]): string {
-  const named = (whom: Whom): string => (struck === undefined || typeof whom === 'string' ? whomInWords(whom) : `${struck.join(', ')} (${whomInWords(whom)})`)
+  const named = (whom: Whom): string =>
+    struck === undefined || typeof whom === 'string' ? whomInWords(whom) : `${struck.join(', ')} (${whomInWords(whom)})`
   switch (fault.kind) {
-    case 'blackout': return 'All nodes lose power'
-    case 'client-crash': return 'All clients die'
-    case 'late-requests': return `${fault.share * 100} % of all requests are up to ${fault.lateMs} ms late`
-    case 'late-answers': return `${fault.share * 100} % of all answers to clients are up to ${fault.lateMs} ms late`
-    case 'late-copies': return `${fault.share * 100} % of all log entries are proposed again, up to ${fault.lateMs} ms later`
-    case 'clock-jump': return `The clock of ${named(fault.whom)} jumps ahead by ${fault.byMs} ms`
-    case 'clock-drift': return `The clock of ${named(fault.whom)} runs at ${fault.rate} of its speed`
-    default: return 'whom' in fault ? `${HARMS[fault.kind]} ${named(fault.whom)}` : faultInWords(fault)
+    case 'blackout':
+      return 'All nodes lose power'
+    case 'client-crash':
+      return 'All clients die'
+    case 'late-requests':
+      return `${fault.share * 100} % of all requests are up to ${fault.lateMs} ms late`
+    case 'late-answers':
+      return `${fault.share * 100} % of all answers to clients are up to ${fault.lateMs} ms late`
+    case 'late-copies':
+      return `${fault.share * 100} % of all log entries are proposed again, up to ${fault.lateMs} ms later`
+    case 'clock-jump':
+      return `The clock of ${named(fault.whom)} jumps ahead by ${fault.byMs} ms`
+    case 'clock-drift':
+      return `The clock of ${named(fault.whom)} runs at ${fault.rate} of its speed`
+    default:
+      return 'whom' in fault ? `${HARMS[fault.kind]} ${named(fault.whom)}` : faultInWords(fault)
   }
 }
 
-const wishInWords = (wish: TableWish): string => `An operator asks for ${wish.kind}${'without' in wish && wish.without?.length ? ` without ${wish.without.join(', ')}` : ''}`
+const wishInWords = (wish: TableWish): string =>
+  `An operator asks for ${wish.kind}${'without' in wish && wish.without?.length ? ` without ${wish.without.join(', ')}` : ''}`
 
 /** Returns what the plan is made of, and its schedule. */
-export function shardPlanInWords({ seed, profile, nodes, groups, commit, synchrony, network, workload, changes, faults }: ShardPlan): readonly string[] {
+export function shardPlanInWords({
+  seed,
+  profile,
+  nodes,
+  groups,
+  commit,
+  synchrony,
+  network,
+  workload,
+  changes,
+  faults,
+}: ShardPlan): readonly string[] {
   const schedule: readonly (readonly [Timed, string])[] = [
     ...changes.map((wish) => [wish, wishInWords(wish)] as const),
-    ...faults.map((fault) => [fault, `${shardFaultInWords(fault)}${'untilMs' in fault ? `, for ${fault.untilMs - fault.atMs} ms` : ''}`] as const),
+    ...faults.map(
+      (fault) =>
+        [
+          fault,
+          `${shardFaultInWords(fault)}${'untilMs' in fault ? `, for ${fault.untilMs - fault.atMs} ms` : ''}`,
+        ] as const,
+    ),
   ]
   return [
     `seed ${seed}   aims at: ${profile}   ${nodes} nodes, ${groups} groups, ${commit} commit`,
     `network     ${network.delay.shape} delay, mean ${network.delay.meanMs} ms, ${synchrony.kind}; loss ${network.lossShare * 100} %, duplication ${network.duplicationShare * 100} %`,
-    `workload    ${workload.clients} clients; ${Object.entries(workload.mix).filter(([, weight]) => weight > 0).map(([kind, weight]) => `${kind} ${weight}`).join(', ')}`,
-    ...[...schedule].sort(([one], [other]) => one.atMs - other.atMs).map(([{ atMs, after }, text]) => lineAt(atMs, after ? `${text}, at the step ${after.step}` : text)),
+    `workload    ${workload.clients} clients; ${Object.entries(workload.mix)
+      .filter(([, weight]) => weight > 0)
+      .map(([kind, weight]) => `${kind} ${weight}`)
+      .join(', ')}`,
+    ...[...schedule]
+      .sort(([one], [other]) => one.atMs - other.atMs)
+      .map(([{ atMs, after }, text]) => lineAt(atMs, after ? `${text}, at the step ${after.step}` : text)),
   ]
 }

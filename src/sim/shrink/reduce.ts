@@ -1,7 +1,14 @@
-/** Delta debugging (Zeller and Hildebrandt 2002): a list from which nothing can be left out without losing what is looked for. */
+/**
+ * Delta debugging (Zeller and Hildebrandt 2002): a list from which nothing can be left out without losing what is
+ * looked for.
+ */
 
 /** `holds` says whether a part still shows it; it is true of `items` themselves. Ends early where `isSpent`. */
-export function minimise<Item>(items: readonly Item[], holds: (part: readonly Item[]) => boolean, isSpent: () => boolean): readonly Item[] {
+export function minimise<Item>(
+  items: readonly Item[],
+  holds: (part: readonly Item[]) => boolean,
+  isSpent: () => boolean,
+): readonly Item[] {
   let current = items
   if (current.length > 0 && !isSpent() && holds([])) return []
   for (let parts = 2; current.length >= 2 && !isSpent();) {

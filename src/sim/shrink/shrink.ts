@@ -1,6 +1,7 @@
 /**
- * Makes a failing plan short. Every candidate is run, and kept where the same invariant is violated. Since every node, link, client and
- * disk draws from a stream of its own, what is taken away leaves the draws of everything else as they were.
+ * Makes a failing plan short. Every candidate is run, and kept where the same invariant is violated. Since every node,
+ * link, client and disk draws from a stream of its own, what is taken away leaves the draws of everything else as they
+ * were.
  */
 import type { FaultEvent, SimulationPlan } from '../plan'
 import { Simulation } from '../simulation'
@@ -50,7 +51,14 @@ class Shrinking {
 
   #size(): number {
     const { faults, workload, nodes, network, durationMs } = this.#plan
-    return faults.length * 1000 + workload.clients * 10 + nodes * 10 + (network.lossShare > 0 ? 500 : 0) + this.#steps.length * -0.001 + durationMs / 1e6
+    return (
+      faults.length * 1000 +
+      workload.clients * 10 +
+      nodes * 10 +
+      (network.lossShare > 0 ? 500 : 0) +
+      this.#steps.length * -0.001 +
+      durationMs / 1e6
+    )
   }
 
   /** Runs a candidate; true, and it is the plan from now on, where it violates the same invariant. */
@@ -76,17 +84,32 @@ class Shrinking {
     const { durationMs, faults } = this.#plan
     const atMs = Math.ceil(this.#violation.atMs)
     if (atMs >= durationMs) {
-      if (durationMs > DURATION_MS_MIN) this.#try({ ...this.#plan, durationMs: Math.round(durationMs / 2), faults: faults.filter((fault) => fault.atMs < durationMs / 2) }, `half as long`)
+      if (durationMs > DURATION_MS_MIN)
+        this.#try(
+          {
+            ...this.#plan,
+            durationMs: Math.round(durationMs / 2),
+            faults: faults.filter((fault) => fault.atMs < durationMs / 2),
+          },
+          `half as long`,
+        )
       return
     }
     if (atMs + 1 < durationMs || faults.some((fault) => fault.atMs > atMs)) {
-      this.#try({ ...this.#plan, durationMs: atMs + 1, faults: faults.filter((fault) => fault.atMs <= atMs) }, `nothing after ${atMs} ms`)
+      this.#try(
+        { ...this.#plan, durationMs: atMs + 1, faults: faults.filter((fault) => fault.atMs <= atMs) },
+        `nothing after ${atMs} ms`,
+      )
     }
   }
 
   #fewerFaults(): void {
     const before = this.#plan.faults.length
-    minimise(this.#plan.faults, (faults) => this.#holds({ ...this.#plan, faults }), () => this.#isSpent())
+    minimise(
+      this.#plan.faults,
+      (faults) => this.#holds({ ...this.#plan, faults }),
+      () => this.#isSpent(),
+    )
     const after = this.#plan.faults.length
     if (after < before) this.#steps.push(`${after} of ${before} faults`)
   }
@@ -99,7 +122,13 @@ class Shrinking {
     for (let at = 0; at < this.#plan.faults.length; at++) {
       const fault = this.#plan.faults[at] as FaultEvent
       for (const form of plainer(fault)) {
-        if (this.#try({ ...this.#plan, faults: this.#plan.faults.map((each, i) => (i === at ? form : each)) }, 'a plainer fault')) break
+        if (
+          this.#try(
+            { ...this.#plan, faults: this.#plan.faults.map((each, i) => (i === at ? form : each)) },
+            'a plainer fault',
+          )
+        )
+          break
       }
     }
   }
@@ -112,7 +141,11 @@ class Shrinking {
     const { faults, network } = this.#plan
     const named = { ...this.#plan, network: { ...network, lossShare: 0 }, faults: [...faults, ...drops] }
     if (!this.#try(named, `${drops.length} lost messages by name`)) return
-    minimise(drops, (part) => this.#holds({ ...named, faults: [...faults, ...part] }), () => this.#isSpent())
+    minimise(
+      drops,
+      (part) => this.#holds({ ...named, faults: [...faults, ...part] }),
+      () => this.#isSpent(),
+    )
   }
 }
 
@@ -121,9 +154,16 @@ function lossesOf(plan: SimulationPlan): readonly FaultEvent[] {
   const losses: FaultEvent[] = []
   const simulation = new Simulation(plan, {
     onEvent: (event) => {
-      if (event.kind === 'sent' && !event.isDuplicate) sent.set(`${event.from} ${event.to}`, (sent.get(`${event.from} ${event.to}`) ?? 0) + 1)
+      if (event.kind === 'sent' && !event.isDuplicate)
+        sent.set(`${event.from} ${event.to}`, (sent.get(`${event.from} ${event.to}`) ?? 0) + 1)
       if (event.kind === 'dropped' && event.why === 'loss') {
-        losses.push({ kind: 'drop', atMs: 0, from: event.from, to: event.to, nth: sent.get(`${event.from} ${event.to}`) ?? 1 })
+        losses.push({
+          kind: 'drop',
+          atMs: 0,
+          from: event.from,
+          to: event.to,
+          nth: sent.get(`${event.from} ${event.to}`) ?? 1,
+        })
       }
     },
   })

@@ -3,10 +3,16 @@ import { drawPlan } from '../draw'
 import type { SimulationPlan } from '../plan'
 import { SIMPLIFICATIONS } from './simplify'
 
-const simpler = (text: string, plan: SimulationPlan): SimulationPlan | null => SIMPLIFICATIONS.find((each) => each.text === text)?.apply(plan) ?? null
+const simpler = (text: string, plan: SimulationPlan): SimulationPlan | null =>
+  SIMPLIFICATIONS.find((each) => each.text === text)?.apply(plan) ?? null
 
 it('a node that a fault speaks of stays', () => {
-  const plan = drawPlan('raft', 1, { profile: 'membership', nodes: 5, spares: 2, faults: [{ kind: 'crash', node: 'n6', atMs: 1, untilMs: 2 }] })
+  const plan = drawPlan('raft', 1, {
+    profile: 'membership',
+    nodes: 5,
+    spares: 2,
+    faults: [{ kind: 'crash', node: 'n6', atMs: 1, untilMs: 2 }],
+  })
   expect(simpler('no spare nodes', plan)).toBeNull()
   const alone = simpler('no spare nodes', { ...plan, faults: [{ kind: 'crash', node: 'n4', atMs: 1, untilMs: 2 }] })
   expect(alone).toMatchObject({ nodes: 5, spares: 0 })

@@ -7,8 +7,12 @@ export interface Simplification {
   readonly apply: (plan: SimulationPlan) => SimulationPlan | null
 }
 
-const network = (text: string, name: 'lossShare' | 'duplicationShare' | 'reorderingShare' | 'clogShare'): Simplification => ({
-  text, apply: (plan) => (plan.network[name] === 0 ? null : { ...plan, network: { ...plan.network, [name]: 0 } }),
+const network = (
+  text: string,
+  name: 'lossShare' | 'duplicationShare' | 'reorderingShare' | 'clogShare',
+): Simplification => ({
+  text,
+  apply: (plan) => (plan.network[name] === 0 ? null : { ...plan, network: { ...plan.network, [name]: 0 } }),
 })
 
 const MODELS: readonly ModelKind[] = ['counter', 'lock', 'queue', 'kv', 'register']
@@ -22,47 +26,90 @@ const withoutModel = (model: ModelKind): Simplification => ({
   },
 })
 
-function workload<Name extends keyof SimulationPlan['workload']>(text: string, name: Name, value: SimulationPlan['workload'][Name]): Simplification {
-  return { text, apply: (plan) => (plan.workload[name] === value ? null : { ...plan, workload: { ...plan.workload, [name]: value } }) }
+function workload<Name extends keyof SimulationPlan['workload']>(
+  text: string,
+  name: Name,
+  value: SimulationPlan['workload'][Name],
+): Simplification {
+  return {
+    text,
+    apply: (plan) =>
+      plan.workload[name] === value ? null : { ...plan, workload: { ...plan.workload, [name]: value } },
+  }
 }
 
-function option<Name extends keyof SimulationPlan['options']>(text: string, name: Name, value: SimulationPlan['options'][Name]): Simplification {
-  return { text, apply: (plan) => (plan.options[name] === value ? null : { ...plan, options: { ...plan.options, [name]: value } }) }
+function option<Name extends keyof SimulationPlan['options']>(
+  text: string,
+  name: Name,
+  value: SimulationPlan['options'][Name],
+): Simplification {
+  return {
+    text,
+    apply: (plan) => (plan.options[name] === value ? null : { ...plan, options: { ...plan.options, [name]: value } }),
+  }
 }
 
 /** Only the first `to` nodes, where no fault speaks of those that go. */
 function withFirst(to: number, plan: SimulationPlan): SimulationPlan | null {
   const gone = Array.from({ length: plan.nodes + plan.spares - to }, (_, i) => `"n${to + 1 + i}"`)
   const faults = JSON.stringify(plan.faults)
-  return gone.some((id) => faults.includes(id)) ? null : { ...plan, nodes: Math.min(plan.nodes, to), spares: 0, clocks: plan.clocks.slice(0, to) }
+  return gone.some((id) => faults.includes(id))
+    ? null
+    : { ...plan, nodes: Math.min(plan.nodes, to), spares: 0, clocks: plan.clocks.slice(0, to) }
 }
 
 const fewerNodes = (to: number): Simplification => ({
-  text: `${to} nodes`, apply: (plan) => (plan.nodes <= to || plan.spares > 0 ? null : withFirst(to, plan)),
+  text: `${to} nodes`,
+  apply: (plan) => (plan.nodes <= to || plan.spares > 0 ? null : withFirst(to, plan)),
 })
 
 const fewerClients = (text: string, to: number): Simplification => ({
-  text, apply: (plan) => (plan.workload.clients <= to ? null : { ...plan, workload: { ...plan.workload, clients: to } }),
+  text,
+  apply: (plan) => (plan.workload.clients <= to ? null : { ...plan, workload: { ...plan.workload, clients: to } }),
 })
 
 export const SIMPLIFICATIONS: readonly Simplification[] = [
-  network('no duplication', 'duplicationShare'), network('no reordering', 'reorderingShare'), network('no clogging', 'clogShare'), network('no loss', 'lossShare'),
+  network('no duplication', 'duplicationShare'),
+  network('no reordering', 'reorderingShare'),
+  network('no clogging', 'clogShare'),
+  network('no loss', 'lossShare'),
   {
     text: 'all clocks alike',
-    apply: (plan) => (plan.clocks.every((clock) => clock.rate === 1 && clock.skewMs === 0) ? null : { ...plan, clocks: plan.clocks.map(({ node }) => ({ node, rate: 1, skewMs: 0 })) }),
+    apply: (plan) =>
+      plan.clocks.every((clock) => clock.rate === 1 && clock.skewMs === 0)
+        ? null
+        : { ...plan, clocks: plan.clocks.map(({ node }) => ({ node, rate: 1, skewMs: 0 })) },
   },
-  { text: 'constant delays', apply: (plan) => (plan.network.delay.shape === 'constant' ? null : { ...plan, network: { ...plan.network, delay: { ...plan.network.delay, shape: 'constant' } } }) },
+  {
+    text: 'constant delays',
+    apply: (plan) =>
+      plan.network.delay.shape === 'constant'
+        ? null
+        : { ...plan, network: { ...plan.network, delay: { ...plan.network.delay, shape: 'constant' } } },
+  },
   { text: 'each input a turn of its own', apply: (plan) => (plan.turnMs === 0 ? null : { ...plan, turnMs: 0 }) },
   { text: 'no liars', apply: (plan) => (plan.byzantine.length === 0 ? null : { ...plan, byzantine: [] }) },
   { text: 'no spare nodes', apply: (plan) => (plan.spares === 0 ? null : withFirst(plan.nodes, plan)) },
-  fewerNodes(3), fewerNodes(4), fewerNodes(5),
-  fewerClients('one client', 1), fewerClients('two clients', 2),
+  fewerNodes(3),
+  fewerNodes(4),
+  fewerNodes(5),
+  fewerClients('one client', 1),
+  fewerClients('two clients', 2),
   ...MODELS.map(withoutModel),
-  workload('one key', 'keys', 1), workload('no reads', 'readShare', 0), workload('reads at the leader', 'reads', 'leader'), workload('sessions are not closed', 'closeShare', 0),
-  workload('nothing is deleted', 'deleteShare', 0), workload('nobody waits for locks', 'waitShare', 0), workload('room for all sessions', 'sessionsMax', 4096),
+  workload('one key', 'keys', 1),
+  workload('no reads', 'readShare', 0),
+  workload('reads at the leader', 'reads', 'leader'),
+  workload('sessions are not closed', 'closeShare', 0),
+  workload('nothing is deleted', 'deleteShare', 0),
+  workload('nobody waits for locks', 'waitShare', 0),
+  workload('room for all sessions', 'sessionsMax', 4096),
   workload('short values', 'valueBytes', 8),
-  option('no snapshots', 'snapshotAfterEntries', 0), option('no forwarding', 'forwardProposals', false), option('reads by index', 'readMode', 'index'),
-  option('appends of any size', 'appendBytesMax', 4000), option('many messages in flight', 'inflightMessagesMax', 16), option('the log stays in memory', 'logWindowBytesMax', 100_000),
+  option('no snapshots', 'snapshotAfterEntries', 0),
+  option('no forwarding', 'forwardProposals', false),
+  option('reads by index', 'readMode', 'index'),
+  option('appends of any size', 'appendBytesMax', 4000),
+  option('many messages in flight', 'inflightMessagesMax', 16),
+  option('the log stays in memory', 'logWindowBytesMax', 100_000),
 ]
 
 /** Plainer forms of one fault. */
@@ -74,7 +121,11 @@ export function plainer(fault: FaultEvent): readonly FaultEvent[] {
   }
   if ('untilMs' in fault) {
     const lengthMs = fault.untilMs - fault.atMs
-    if (lengthMs > 200) forms.push({ ...fault, untilMs: fault.atMs + Math.round(lengthMs / 4) }, { ...fault, untilMs: fault.atMs + Math.round(lengthMs / 2) })
+    if (lengthMs > 200)
+      forms.push(
+        { ...fault, untilMs: fault.atMs + Math.round(lengthMs / 4) },
+        { ...fault, untilMs: fault.atMs + Math.round(lengthMs / 2) },
+      )
   }
   return forms
 }

@@ -47,7 +47,9 @@ export class StoreClient {
   begin(): void {
     const cluster = this.#cluster
     const { clients, operationsPerSecond } = cluster.plan.workload
-    cluster.call(cluster.nowMs + exponential(this.#random, (clients * 1000) / operationsPerSecond), () => { if (!this.#history.isStopped) this.#next() })
+    cluster.call(cluster.nowMs + exponential(this.#random, (clients * 1000) / operationsPerSecond), () => {
+      if (!this.#history.isStopped) this.#next()
+    })
   }
 
   /** The first letter of a key: r for registers, d for those that are often deleted, c for counters, s for sets. */
@@ -82,20 +84,34 @@ export class StoreClient {
     if (key.startsWith('s')) {
       const element = one(random, 'x', 'y', 'z')
       const value = utf8Encode(element)
-      return random.next() < 0.5 ? [{ kind: 'set-add', key, value }, adding(element)] : [{ kind: 'set-remove', key, value }, { value: null, saw: [element], isBlind: true }]
+      return random.next() < 0.5
+        ? [{ kind: 'set-add', key, value }, adding(element)]
+        : [
+            { kind: 'set-remove', key, value },
+            { value: null, saw: [element], isBlind: true },
+          ]
     }
     const text = `${this.#index}.${++this.#written}`.padEnd(this.#cluster.plan.workload.valueBytes, '-')
     const value = key.startsWith('d') && random.next() < 0.5 ? null : text
     const seen = this.#seen.get(key)
     if (seen && random.next() < (this.#history.hasSiblings ? 0.8 : 0.1)) {
-      return [{ kind: 'replace', key, value: value === null ? null : utf8Encode(value), context: seen.context }, { value, saw: seen.values, isBlind: false }]
+      return [
+        { kind: 'replace', key, value: value === null ? null : utf8Encode(value), context: seen.context },
+        { value, saw: seen.values, isBlind: false },
+      ]
     }
-    return value === null ? [{ kind: 'delete', key }, { value, saw: [], isBlind: true }] : [{ kind: 'put', key, value: utf8Encode(value) }, adding(value)]
+    return value === null
+      ? [
+          { kind: 'delete', key },
+          { value, saw: [], isBlind: true },
+        ]
+      : [{ kind: 'put', key, value: utf8Encode(value) }, adding(value)]
   }
 
   #run(key: string, bytes: Uint8Array, operation: StoreOperation | null, intent: Intent | null): void {
     const [cluster, history] = [this.#cluster, this.#history]
-    if (this.#member === null || this.#random.next() < MOVE_SHARE) this.#member = pick(this.#random, cluster.founders)?.id ?? 'n1'
+    if (this.#member === null || this.#random.next() < MOVE_SHARE)
+      this.#member = pick(this.#random, cluster.founders)?.id ?? 'n1'
     const node = cluster.node(this.#member)
     const demand = this.#positions.demand(history.level)
     const complete = history.invoke(`c${this.#index + 1}.${this.#session}`, key, intent, node.id)
@@ -104,7 +120,8 @@ export class StoreClient {
       if (isEnded) return
       isEnded = true
       const reply = 'reply' in outcome ? decodeReply(outcome.reply) : null
-      if (reply?.kind === 'needs-agreement' || (outcome.kind === 'unmet' && outcome.why === 'level-refused')) history.refused(demand.level)
+      if (reply?.kind === 'needs-agreement' || (outcome.kind === 'unmet' && outcome.why === 'level-refused'))
+        history.refused(demand.level)
       complete(reply ?? (outcome.kind === 'unknown' && intent ? 'unknown' : 'fail'))
       this.#learn(key, outcome, reply)
     }
@@ -112,19 +129,34 @@ export class StoreClient {
     if (!node.isUp) return end({ kind: 'busy' })
     this.isWaiting = true
     const done = (outcome: Outcome): void => {
-      if (operation && outcome.kind === 'applied' && outcome.standing) cluster.checks.acknowledged(node, operation, outcome.standing.position)
-      cluster.call(cluster.nowMs + this.#wayMs(), () => { end(outcome) })
+      if (operation && outcome.kind === 'applied' && outcome.standing)
+        cluster.checks.acknowledged(node, operation, outcome.standing.position)
+      cluster.call(cluster.nowMs + this.#wayMs(), () => {
+        end(outcome)
+      })
     }
-    cluster.queue.push(quantise(cluster.nowMs + this.#wayMs()), EVENTS.request, node, 0, 0, `c${this.#index + 1}`, ({ driver }: SimulatedNode) => {
-      if (operation) driver?.propose(bytes, done, undefined, demand)
-      else driver?.read(bytes, done, undefined, demand)
-    })
+    cluster.queue.push(
+      quantise(cluster.nowMs + this.#wayMs()),
+      EVENTS.request,
+      node,
+      0,
+      0,
+      `c${this.#index + 1}`,
+      ({ driver }: SimulatedNode) => {
+        if (operation) driver?.propose(bytes, done, undefined, demand)
+        else driver?.read(bytes, done, undefined, demand)
+      },
+    )
     // Longer than two rounds between members take.
     const { workload, network } = cluster.plan
-    cluster.call(cluster.nowMs + Math.max(workload.timeoutMs, 10 * network.delay.meanMs), () => { end({ kind: 'unknown', why: 'timed-out' }) })
+    cluster.call(cluster.nowMs + Math.max(workload.timeoutMs, 10 * network.delay.meanMs), () => {
+      end({ kind: 'unknown', why: 'timed-out' })
+    })
   }
 
-  /** Clients are faster than the links between members: they can ask a second member before it has heard from the first. */
+  /**
+   * Clients are faster than the links between members: they can ask a second member before it has heard from the first.
+   */
   #wayMs(): number {
     return WAY_MS + exponential(this.#random, WAY_MS)
   }

@@ -15,10 +15,14 @@ export type Intent = Pick<Written, 'value' | 'saw' | 'isBlind'>
 
 const REFUSALS = new Set<Reply['kind']>(['needs-agreement', 'limit-reached', 'bad-context'])
 
-export const queryOf = (key: string): Query => ({ kind: key.startsWith('c') ? 'count' : key.startsWith('s') ? 'elements' : 'versions', key })
+export const queryOf = (key: string): Query => ({
+  kind: key.startsWith('c') ? 'count' : key.startsWith('s') ? 'elements' : 'versions',
+  key,
+})
 
 export function valuesOf(key: string, reply: Reply): string[] {
-  const texts = (values: readonly (Uint8Array | null)[]): string[] => values.flatMap((value) => (value && utf8Decode(value)) ?? [])
+  const texts = (values: readonly (Uint8Array | null)[]): string[] =>
+    values.flatMap((value) => (value && utf8Decode(value)) ?? [])
   if (reply.kind === 'versions') return texts(reply.versions.map(({ value }) => value))
   if (reply.kind === 'pairs') return texts(reply.pairs.filter((pair) => pair.key === key).map(({ value }) => value))
   return reply.kind === 'elements' ? texts(reply.elements) : []
@@ -64,31 +68,40 @@ export class StoreHistory {
     const write = intent && { ...intent, process, invokedAtMs, ackedAtMs: Infinity }
     this.#writes.set(key, writes)
     if (write) writes.push(write)
-    const f = intent === null ? 'read' : queryOf(key).kind === 'versions' ? 'write' : intent.value === null ? 'remove' : 'add'
+    const f =
+      intent === null ? 'read' : queryOf(key).kind === 'versions' ? 'write' : intent.value === null ? 'remove' : 'add'
     const input = (f === 'remove' ? intent?.saw[0] : intent?.value) ?? null
     const about = { client: process, operation: this.#recorder.invoke(process, f, key, input, invokedAtMs), f, key }
     if (trace.isTold) trace.tell({ kind: 'invoked', atMs: invokedAtMs, ...about, value: told(input) })
     return (end) => {
       const outcome = typeof end === 'string' ? end : REFUSALS.has(end.kind) ? 'fail' : 'ok'
-      const output = typeof end === 'string' || outcome !== 'ok' || write ? null : this.#read(key, end, process, invokedAtMs, node)
+      const output =
+        typeof end === 'string' || outcome !== 'ok' || write ? null : this.#read(key, end, process, invokedAtMs, node)
       if (write && outcome === 'fail') writes.splice(writes.indexOf(write), 1)
       if (write && outcome === 'ok') write.ackedAtMs = cluster.nowMs
-      if (outcome === 'ok') this.#workload.completedInvokedAtMs = Math.max(this.#workload.completedInvokedAtMs, invokedAtMs)
+      if (outcome === 'ok')
+        this.#workload.completedInvokedAtMs = Math.max(this.#workload.completedInvokedAtMs, invokedAtMs)
       this.#recorder.complete(about.operation, outcome === 'unknown' ? 'info' : outcome, output, cluster.nowMs)
       trace.counts[outcome === 'ok' ? 'operationsOk' : outcome === 'fail' ? 'operationsFailed' : 'operationsUnknown']++
       trace.hash.text(told(output) ?? outcome)
-      if (trace.isTold) trace.tell({ kind: 'completed', atMs: cluster.nowMs, ...about, outcome, value: told(output), node })
+      if (trace.isTold)
+        trace.tell({ kind: 'completed', atMs: cluster.nowMs, ...about, outcome, value: told(output), node })
     }
   }
 
   #read(key: string, reply: Reply, process: string, invokedAtMs: number, node: string): Value {
     const { level } = this
-    const broken = this.#judgeRead(key, reply, (write) => write.ackedAtMs < invokedAtMs && (level === 'strong' || (level !== 'eventual' && write.process === process)))
+    const broken = this.#judgeRead(
+      key,
+      reply,
+      (write) =>
+        write.ackedAtMs < invokedAtMs && (level === 'strong' || (level !== 'eventual' && write.process === process)),
+    )
     if (broken !== null) this.#cluster.fail(broken, node)
     if (reply.kind === 'number') return reply.value
     const values = valuesOf(key, reply)
     if (reply.kind === 'versions' && values.length > 1) this.#cluster.trace.did('siblings-read')
-    return reply.kind === 'elements' || values.length > 1 ? values : values[0] ?? null
+    return reply.kind === 'elements' || values.length > 1 ? values : (values[0] ?? null)
   }
 
   #judgeRead(key: string, reply: Reply, isOwed: (write: Written) => boolean): Broken | null {
@@ -110,7 +123,14 @@ export class StoreHistory {
     if (this.hasSiblings || this.#mayHaveLost) return { verdict: 'not-checked', broken: null }
     // The checkers of the weaker levels cannot tell two deletions apart.
     const letters = this.level === 'strong' ? 'rd' : 'r'
-    return judgeAt({ operations: this.#recorder.history().operations.filter(({ key }) => typeof key === 'string' && letters.includes(key.charAt(0))) }, this.level)
+    return judgeAt(
+      {
+        operations: this.#recorder
+          .history()
+          .operations.filter(({ key }) => typeof key === 'string' && letters.includes(key.charAt(0))),
+      },
+      this.level,
+    )
   }
 }
 

@@ -16,5 +16,7 @@ export function refill(cluster: Cluster, node: SimulatedNode): void {
 export function refillRotten(cluster: Cluster): void {
   const { electionTicks, tickMs } = cluster.plan.timing
   for (const node of cluster.nodes) if (node.isRotten) refill(cluster, node)
-  cluster.call(cluster.nowMs + electionTicks * tickMs, () => { refillRotten(cluster) })
+  cluster.call(cluster.nowMs + electionTicks * tickMs, () => {
+    refillRotten(cluster)
+  })
 }

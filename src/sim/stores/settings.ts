@@ -26,14 +26,39 @@ export function drawStore(protocol: ProtocolName, profile: Profile, nodes: numbe
   }
 }
 
-/** Reads go wrong while a write has reached only some members: many clients on two registers, and messages that are lost or late. */
+/**
+ * Reads go wrong while a write has reached only some members: many clients on two registers, and messages that are lost
+ * or late.
+ */
 export const racingSettings = ({ workload, network, disk }: DrawnSettings): PlanOverrides => ({
-  workload: { ...workload, clients: 6, keys: 2, readShare: 0.75, operationsPerSecond: 50, mix: { register: 1, kv: 0, queue: 0, lock: 0, counter: 0 } },
-  network: { ...network, delay: { shape: 'exponential', minMs: 1, meanMs: 60 }, lossShare: 0.2, reorderingShare: 1, duplicationShare: 0.3, clogShare: 0 },
-  disk: { ...disk, flushMinMs: 0.1, flushMeanMs: 0.5 }, synchrony: { kind: 'asynchronous' }, durationMs: 5_000,
+  workload: {
+    ...workload,
+    clients: 6,
+    keys: 2,
+    readShare: 0.75,
+    operationsPerSecond: 50,
+    mix: { register: 1, kv: 0, queue: 0, lock: 0, counter: 0 },
+  },
+  network: {
+    ...network,
+    delay: { shape: 'exponential', minMs: 1, meanMs: 60 },
+    lossShare: 0.2,
+    reorderingShare: 1,
+    duplicationShare: 0.3,
+    clogShare: 0,
+  },
+  disk: { ...disk, flushMinMs: 0.1, flushMeanMs: 0.5 },
+  synchrony: { kind: 'asynchronous' },
+  durationMs: 5_000,
 })
 
-const MOMENTS: Readonly<Partial<Record<Trigger, Trigger>>> = { idle: 'in-idle', election: 'in-state-transfer', elected: 'committed', reconfiguration: 'in-snapshot' }
+const MOMENTS: Readonly<Partial<Record<Trigger, Trigger>>> = {
+  idle: 'in-idle',
+  election: 'in-state-transfer',
+  elected: 'committed',
+  reconfiguration: 'in-snapshot',
+}
 
 /** A fault that would wait for a moment that stores do not have waits for another one. */
-export const withStoreMoment = (fault: FaultEvent): FaultEvent => (fault.when === undefined ? fault : { ...fault, when: MOMENTS[fault.when] ?? fault.when })
+export const withStoreMoment = (fault: FaultEvent): FaultEvent =>
+  fault.when === undefined ? fault : { ...fault, when: MOMENTS[fault.when] ?? fault.when }

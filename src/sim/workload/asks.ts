@@ -41,7 +41,12 @@ function drawModel(random: Random, mix: WorkloadPlan['mix']): ModelKind {
   return MODELS.find((model) => (draw -= mix[model]) < 0) ?? 'register'
 }
 
-export function drawAsk(random: Random, plan: Pick<WorkloadPlan, 'mix' | 'keys' | 'readShare' | 'deleteShare' | 'waitShare' | 'valueBytes'>, client: number, memory: Memory): Ask {
+export function drawAsk(
+  random: Random,
+  plan: Pick<WorkloadPlan, 'mix' | 'keys' | 'readShare' | 'deleteShare' | 'waitShare' | 'valueBytes'>,
+  client: number,
+  memory: Memory,
+): Ask {
   const model = drawModel(random, plan.mix)
   const key = `${model[0] as string}${random.integer(0, plan.keys)}`
   const isRead = random.next() < plan.readShare
@@ -51,7 +56,8 @@ export function drawAsk(random: Random, plan: Pick<WorkloadPlan, 'mix' | 'keys' 
   const isWaiting = random.next() < plan.waitShare && memory.tokens.size === 0
   const fresh = (): string => `${client}.${++memory.written}${'-'.repeat(Math.max(0, plan.valueBytes - 6))}`
   switch (model) {
-    case 'register': return isRead ? reading(model, 'read', { kind: 'get', key }) : registerAsk(key, choice, isDelete, fresh(), memory)
+    case 'register':
+      return isRead ? reading(model, 'read', { kind: 'get', key }) : registerAsk(key, choice, isDelete, fresh(), memory)
     case 'kv': {
       if (isRead) return reading(model, 'get', { kind: 'get', key })
       if (isDelete) return { model, f: 'put', key, value: '', operation: { kind: 'delete', key }, query: null }
@@ -63,7 +69,14 @@ export function drawAsk(random: Random, plan: Pick<WorkloadPlan, 'mix' | 'keys' 
     case 'queue': {
       if (choice < 0.55) {
         const value = fresh()
-        return { model, f: 'enqueue', key, value, operation: { kind: 'enqueue', key, value: utf8Encode(value) }, query: null }
+        return {
+          model,
+          f: 'enqueue',
+          key,
+          value,
+          operation: { kind: 'enqueue', key, value: utf8Encode(value) },
+          query: null,
+        }
       }
       return { model, f: 'dequeue', key, value: null, operation: { kind: 'dequeue', key }, query: null }
     }
@@ -80,19 +93,38 @@ export function drawAsk(random: Random, plan: Pick<WorkloadPlan, 'mix' | 'keys' 
   }
 }
 
-const reading = (model: ModelKind, f: string, query: Query & { readonly key: string }): Ask =>
-  ({ model, f, key: query.key, value: null, operation: null, query })
+const reading = (model: ModelKind, f: string, query: Query & { readonly key: string }): Ask => ({
+  model,
+  f,
+  key: query.key,
+  value: null,
+  operation: null,
+  query,
+})
 
 function registerAsk(key: string, choice: number, isDelete: boolean, value: string, memory: Memory): Ask {
   const seen = memory.seen.get(key)
   if (choice < 0.4 && seen !== undefined) {
     const expected = seen === null ? null : utf8Encode(seen)
     return {
-      model: 'register', f: 'cas', key, value: [seen, value], operation: { kind: 'compare-and-swap', key, expected, value: utf8Encode(value) }, query: null,
+      model: 'register',
+      f: 'cas',
+      key,
+      value: [seen, value],
+      operation: { kind: 'compare-and-swap', key, expected, value: utf8Encode(value) },
+      query: null,
     }
   }
-  if (isDelete) return { model: 'register', f: 'write', key, value: null, operation: { kind: 'delete', key }, query: null }
-  return { model: 'register', f: 'write', key, value, operation: { kind: 'put', key, value: utf8Encode(value) }, query: null }
+  if (isDelete)
+    return { model: 'register', f: 'write', key, value: null, operation: { kind: 'delete', key }, query: null }
+  return {
+    model: 'register',
+    f: 'write',
+    key,
+    value,
+    operation: { kind: 'put', key, value: utf8Encode(value) },
+    query: null,
+  }
 }
 
 export const queryBytes = (query: Query): Uint8Array => encodeQuery(query)
@@ -106,23 +138,32 @@ export function meaningOf(ask: Ask, bytes: Uint8Array, memory: Memory): Meaning 
   if (reply.kind === 'session-expired') return { kind: 'expired' }
   switch (ask.f) {
     case 'read':
-    case 'get': return valueRead(ask, reply, memory)
+    case 'get':
+      return valueRead(ask, reply, memory)
     case 'write': {
       memory.seen.set(ask.key, ask.value as string | null)
-      return reply.kind === 'done' || (ask.value === null && reply.kind === 'not-found') ? { kind: 'ok', value: null } : broken(reply)
+      return reply.kind === 'done' || (ask.value === null && reply.kind === 'not-found')
+        ? { kind: 'ok', value: null }
+        : broken(reply)
     }
     case 'put':
       if (reply.kind === 'not-found' && ask.operation?.kind === 'delete') return { kind: 'ok', value: null }
       return reply.kind === 'done' ? { kind: 'ok', value: null } : broken(reply)
     case 'append':
-    case 'enqueue': return reply.kind === 'done' ? { kind: 'ok', value: null } : reply.kind === 'limit-reached' ? { kind: 'fail' } : broken(reply)
+    case 'enqueue':
+      return reply.kind === 'done'
+        ? { kind: 'ok', value: null }
+        : reply.kind === 'limit-reached'
+          ? { kind: 'fail' }
+          : broken(reply)
     case 'cas':
       if (reply.kind === 'mismatch') {
         memory.seen.delete(ask.key)
         return { kind: 'fail' }
       }
       return reply.kind === 'done' ? { kind: 'ok', value: null } : broken(reply)
-    case 'dequeue': return reply.kind === 'not-found' ? { kind: 'ok', value: null } : valueOf(reply)
+    case 'dequeue':
+      return reply.kind === 'not-found' ? { kind: 'ok', value: null } : valueOf(reply)
     case 'acquire':
       if (reply.kind === 'held') return { kind: 'fail' }
       if (reply.kind === 'waiting') return { kind: 'waiting' }
@@ -133,8 +174,10 @@ export function meaningOf(ask: Ask, bytes: Uint8Array, memory: Memory): Meaning 
       memory.tokens.delete(ask.key)
       return reply.kind === 'done' ? { kind: 'ok', value: null } : broken(reply)
     case 'add':
-    case 'count': return reply.kind === 'number' ? { kind: 'ok', value: reply.value } : broken(reply)
-    default: return broken(reply)
+    case 'count':
+      return reply.kind === 'number' ? { kind: 'ok', value: reply.value } : broken(reply)
+    default:
+      return broken(reply)
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * One client: asks one thing at a time, follows hints to the leader, and asks again, with the same sequence, until it is answered. So
- * what it asks takes effect at most once, and its history says what it was told.
+ * One client: asks one thing at a time, follows hints to the leader, and asks again, with the same sequence, until it
+ * is answered. So what it asks takes effect at most once, and its history says what it was told.
  */
 import { present, type Random } from '../../core/base'
 import { encodeCommand, type Operation } from '../../core/statemachine'
@@ -69,7 +69,9 @@ export class Client {
   }
 
   begin(): void {
-    this.#later(this.#thinkMs(), () => { this.#wake() })
+    this.#later(this.#thinkMs(), () => {
+      this.#wake()
+    })
   }
 
   #later(ms: number, run: () => void): void {
@@ -78,7 +80,10 @@ export class Client {
 
   #thinkMs(): number {
     const { clients, operationsPerSecond } = this.#cluster.plan.workload
-    const { nowMs, plan: { rest, durationMs } } = this.#cluster
+    const {
+      nowMs,
+      plan: { rest, durationMs },
+    } = this.#cluster
     const thinkMs = exponential(this.#random, (clients * 1000) / operationsPerSecond)
     if (rest === undefined || nowMs >= durationMs) return thinkMs
     const leftMs = rest.askMs + rest.stillMs - (nowMs % (rest.askMs + rest.stillMs))
@@ -90,14 +95,18 @@ export class Client {
     const session = this.#session
     const { closeShare, expireShare, askers = 1 } = this.#cluster.plan.workload
     if (!session.isOpen) {
-      if (session.isAwaited) this.#later(this.#thinkMs(), () => { this.#wake() })
+      if (session.isAwaited)
+        this.#later(this.#thinkMs(), () => {
+          this.#wake()
+        })
       else this.#run(null, { bytes: session.open(), isQuery: false })
       return
     }
     if (session.isUsed && askers === 1 && this.#random.next() < closeShare) {
       return this.#close()
     }
-    if (expireShare !== undefined && this.#random.next() < expireShare) this.#workload.expireOldest(this.#copyOf(this.#leader ?? pick(this.#random, this.#workload.memberIds()) ?? 'n1'))
+    if (expireShare !== undefined && this.#random.next() < expireShare)
+      this.#workload.expireOldest(this.#copyOf(this.#leader ?? pick(this.#random, this.#workload.memberIds()) ?? 'n1'))
     const ask = drawAsk(this.#random, this.#cluster.plan.workload, this.#index, this.#memory)
     if (ask.query !== null) {
       this.#run(ask, { bytes: queryBytes(ask.query), isQuery: true })
@@ -108,15 +117,26 @@ export class Client {
 
   #command(operation: Operation): { readonly bytes: Uint8Array; readonly sequence: number } {
     const { singleShare = 0 } = this.#cluster.plan.workload
-    const isSingle = singleShare > 0 && operation.kind !== 'acquire' && operation.kind !== 'release' && this.#random.next() < singleShare
-    return isSingle ? { bytes: this.#session.operateOnce(operation, this.#workload.place()), sequence: 0 } : this.#session.operate(operation)
+    const isSingle =
+      singleShare > 0 &&
+      operation.kind !== 'acquire' &&
+      operation.kind !== 'release' &&
+      this.#random.next() < singleShare
+    return isSingle
+      ? { bytes: this.#session.operateOnce(operation, this.#workload.place()), sequence: 0 }
+      : this.#session.operate(operation)
   }
 
   /** The end of a session gives its locks back. */
   #close(): void {
-    const releases = [...this.#memory.tokens.keys()].map((key) => this.#workload.releasing(`${this.name}.${this.#session.number}`, key))
+    const releases = [...this.#memory.tokens.keys()].map((key) =>
+      this.#workload.releasing(`${this.name}.${this.#session.number}`, key),
+    )
     this.#forget(this.#session.number)
-    this.#run(null, { bytes: encodeCommand({ kind: 'close-session', clientId: this.#session.clientId }), isQuery: false })
+    this.#run(null, {
+      bytes: encodeCommand({ kind: 'close-session', clientId: this.#session.clientId }),
+      isQuery: false,
+    })
     this.#releases = releases
   }
 
@@ -126,14 +146,29 @@ export class Client {
     this.#memory = { seen: new Map(), tokens: new Map(), written: this.#memory.written }
   }
 
-  #run(ask: Ask | null, { bytes, isQuery, sequence = 0 }: { bytes: Uint8Array; isQuery: boolean; sequence?: number }, of: number | null = null): void {
+  #run(
+    ask: Ask | null,
+    { bytes, isQuery, sequence = 0 }: { bytes: Uint8Array; isQuery: boolean; sequence?: number },
+    of: number | null = null,
+  ): void {
     const session = this.#session.number
     const operation = of ?? (ask === null ? -1 : this.#workload.invoked(`${this.name}.${session}`, ask, bytes))
     if (!isQuery) {
       this.#cluster.adapted.issued(bytes)
       this.#cluster.ledger.asked(bytes)
     }
-    this.#running = { ask, operation, sequence, session, bytes, isQuery, invokedAtMs: this.#cluster.nowMs, attempt: 0, replies: new Map(), count: isQuery ? null : this.#newCount() }
+    this.#running = {
+      ask,
+      operation,
+      sequence,
+      session,
+      bytes,
+      isQuery,
+      invokedAtMs: this.#cluster.nowMs,
+      attempt: 0,
+      replies: new Map(),
+      count: isQuery ? null : this.#newCount(),
+    }
     this.#attempt(this.#running)
   }
 
@@ -159,7 +194,11 @@ export class Client {
     const cluster = this.#cluster
     const members = this.#workload.memberIds()
     if (this.#workload.repliesNeeded > 1) return members.map((id) => this.#copyOf(id))
-    const isAnywhere = running.isQuery && attempt === 1 && cluster.plan.workload.reads === 'any' && cluster.adapter.supports.readsAnywhere
+    const isAnywhere =
+      running.isQuery &&
+      attempt === 1 &&
+      cluster.plan.workload.reads === 'any' &&
+      cluster.adapter.supports.readsAnywhere
     // Some look elsewhere first: one that led before may still believe that it does.
     const isAstray = running.isQuery && attempt === 1 && this.#random.next() < ASTRAY_SHARE
     const known = isAnywhere || isAstray ? null : this.#leader
@@ -169,7 +208,9 @@ export class Client {
 
   #copyOf(id: string): SimulatedNode {
     const copies = this.#cluster.twins.copies(this.#cluster.node(id))
-    return copies.length === 1 ? copies[0] as SimulatedNode : copies[this.#random.integer(0, copies.length)] as SimulatedNode
+    return copies.length === 1
+      ? (copies[0] as SimulatedNode)
+      : (copies[this.#random.integer(0, copies.length)] as SimulatedNode)
   }
 
   /** A way between client and member, there or back: its time, or null where it is lost. */
@@ -186,12 +227,21 @@ export class Client {
     if (there === null) return
     const answer = (outcome: ProposalOutcome | ReadOutcome): void => {
       const back = this.#way()
-      if (back !== null) this.#later(back, () => { this.#answered(running, attempt, node.id, outcome) })
+      if (back !== null)
+        this.#later(back, () => {
+          this.#answered(running, attempt, node.id, outcome)
+        })
     }
-    const tell: OnTentative | undefined = running.count === null ? undefined : (reply, term) => {
-      const back = this.#way()
-      if (back !== null) this.#later(back, () => { this.#toldTentatively(running, node.id, reply, term) })
-    }
+    const tell: OnTentative | undefined =
+      running.count === null
+        ? undefined
+        : (reply, term) => {
+            const back = this.#way()
+            if (back !== null)
+              this.#later(back, () => {
+                this.#toldTentatively(running, node.id, reply, term)
+              })
+          }
     cluster.queue.push(quantise(cluster.nowMs + there), EVENTS.request, node, 0, 0, this.name, (at: SimulatedNode) => {
       if (running.isQuery) at.driver?.read(running.bytes, answer)
       else at.driver?.propose(running.bytes, answer, tell)
@@ -199,8 +249,17 @@ export class Client {
     const late = this.#random.next()
     if (running.isQuery || late >= cluster.network.conditions.duplicationShare) return
     // A copy of the request comes late, long after its answer perhaps, and nobody waits for what it gives.
-    cluster.queue.push(quantise(cluster.nowMs + there + (late / cluster.network.conditions.duplicationShare) * LATE_MS_MAX), EVENTS.request, node, 0, 0, this.name,
-      (at: SimulatedNode) => { at.driver?.propose(running.bytes, () => undefined) })
+    cluster.queue.push(
+      quantise(cluster.nowMs + there + (late / cluster.network.conditions.duplicationShare) * LATE_MS_MAX),
+      EVENTS.request,
+      node,
+      0,
+      0,
+      this.name,
+      (at: SimulatedNode) => {
+        at.driver?.propose(running.bytes, () => undefined)
+      },
+    )
   }
 
   #answered(running: Running, attempt: number, nodeId: string, outcome: ProposalOutcome | ReadOutcome): void {
@@ -211,7 +270,9 @@ export class Client {
     this.#leader = hint === nodeId ? null : hint
     // Time-outs of this attempt count no more.
     running.attempt++
-    this.#later(this.#leader === null ? PAUSE_MS * (1 + this.#random.next()) : 0, () => { this.#attempt(running) })
+    this.#later(this.#leader === null ? PAUSE_MS * (1 + this.#random.next()) : 0, () => {
+      this.#attempt(running)
+    })
   }
 
   #toldTentatively(running: Running, nodeId: string, reply: Uint8Array, term: number): void {
@@ -221,7 +282,14 @@ export class Client {
     this.#cluster.trace.did('tentative-reply')
     if (running.count?.isFounded === false) {
       const message = `${this.name} took a result for decided that no quorum gave in one view.`
-      this.#cluster.fail({ invariant: 'Accepted Tentative Results Are Kept', source: 'Castro and Liskov, OSDI 1999, section 5.1.2', message }, nodeId)
+      this.#cluster.fail(
+        {
+          invariant: 'Accepted Tentative Results Are Kept',
+          source: 'Castro and Liskov, OSDI 1999, section 5.1.2',
+          message,
+        },
+        nodeId,
+      )
     }
     this.#decided(running, nodeId, decided)
   }
@@ -236,7 +304,7 @@ export class Client {
     const print = fingerprint(reply)
     const by = running.replies.get(print) ?? new Set()
     running.replies.set(print, by.add(nodeId))
-    for (const liar of running.isQuery ? this.#cluster.adapted.liars ?? [] : []) by.add(liar)
+    for (const liar of running.isQuery ? (this.#cluster.adapted.liars ?? []) : []) by.add(liar)
     if (by.size >= this.#workload.repliesNeeded) this.#decided(running, nodeId, reply)
   }
 
@@ -252,9 +320,13 @@ export class Client {
       this.#session.settled(running.session, running.sequence)
       const meaning = meaningOf(ask, reply, this.#memory)
       if (meaning.kind === 'waiting') {
-        // Asking again is how it learns that its turn has come; until then the question is open. It gives up with its session.
+        // Asking again is how it learns that its turn has come; until then the question is open. It gives up with its
+        // session.
         const { operation } = ask
-        if (operation !== null && !this.#workload.isStopped) return this.#later(WAIT_MS, () => { this.#run(ask, { ...this.#session.operate(operation), isQuery: false }, running.operation) })
+        if (operation !== null && !this.#workload.isStopped)
+          return this.#later(WAIT_MS, () => {
+            this.#run(ask, { ...this.#session.operate(operation), isQuery: false }, running.operation)
+          })
         this.#forget(running.session)
         return
       }
@@ -266,7 +338,9 @@ export class Client {
       }
       this.#workload.completed(this.name, ask, running.operation, running.bytes, running.invokedAtMs, nodeId, meaning)
     }
-    this.#later(this.#thinkMs(), () => { this.#wake() })
+    this.#later(this.#thinkMs(), () => {
+      this.#wake()
+    })
   }
 }
 
@@ -274,5 +348,8 @@ export class Client {
 export function clientsOf(cluster: Cluster, workload: Workload): readonly Client[] {
   const { clients, askers = 1 } = cluster.plan.workload
   const sessions = Array.from({ length: Math.ceil(clients / askers) }, (_, i) => new ClientSession(i))
-  return Array.from({ length: clients }, (_, i) => new Client(i, present(sessions[Math.floor(i / askers)], 'a session for each'), cluster, workload))
+  return Array.from(
+    { length: clients },
+    (_, i) => new Client(i, present(sessions[Math.floor(i / askers)], 'a session for each'), cluster, workload),
+  )
 }

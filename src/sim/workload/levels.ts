@@ -1,6 +1,7 @@
 /**
- * Sessions that ask for a consistency level, beside the other clients. They read at any member, also at one that is cut off, and ask nothing twice.
- * Each level has keys and a history of its own: a promise covers only operations that were made at its level.
+ * Sessions that ask for a consistency level, beside the other clients. They read at any member, also at one that is cut
+ * off, and ask nothing twice. Each level has keys and a history of its own: a promise covers only operations that were
+ * made at its level.
  */
 import { utf8Decode, utf8Encode, type Random } from '../../core/base'
 import { checkConsistency, checkLinearizable, HistoryRecorder, type History } from '../../core/checker'
@@ -26,7 +27,12 @@ const FIRST_CLIENT = 1_000
 const BUDGET_STEPS = 300_000
 const LOST_KEY = 'lost'
 const SOURCE = 'docs/consistency.md'
-const INVARIANTS: Readonly<Record<Level, string>> = { 'strong': 'Linearizability', 'causal': 'Causal Consistency', 'read-your-writes': 'Read Your Writes', 'eventual': 'Eventual Consistency' }
+const INVARIANTS: Readonly<Record<Level, string>> = {
+  strong: 'Linearizability',
+  causal: 'Causal Consistency',
+  'read-your-writes': 'Read Your Writes',
+  eventual: 'Eventual Consistency',
+}
 
 type Outcome = ProposalOutcome | ReadOutcome
 interface Around {
@@ -37,12 +43,23 @@ interface Around {
 export function judgeAt(history: History, level: Level): Judgement {
   const broken = (message: string): Broken => ({ invariant: INVARIANTS[level], source: SOURCE, message })
   if (level === 'strong') {
-    const { verdict, failure } = checkLinearizable(history, 'register', { budget: BUDGET_STEPS, explainBudget: BUDGET_STEPS })
-    return verdict === 'not-linearizable' ? { verdict: 'violated', broken: broken(failure?.sentence ?? 'The history is not linearizable.') } : { verdict, broken: null }
+    const { verdict, failure } = checkLinearizable(history, 'register', {
+      budget: BUDGET_STEPS,
+      explainBudget: BUDGET_STEPS,
+    })
+    return verdict === 'not-linearizable'
+      ? { verdict: 'violated', broken: broken(failure?.sentence ?? 'The history is not linearizable.') }
+      : { verdict, broken: null }
   }
   // For `eventual`, Convergence compares the states of the members themselves.
-  const report = level === 'eventual' ? null : checkConsistency(history, 'register', level === 'causal' ? 'causal-convergence' : level)
-  return { verdict: 'not-checked', broken: report?.verdict === 'violated' ? broken(report.sentence ?? 'The history breaks its level.') : null }
+  const report =
+    level === 'eventual'
+      ? null
+      : checkConsistency(history, 'register', level === 'causal' ? 'causal-convergence' : level)
+  return {
+    verdict: 'not-checked',
+    broken: report?.verdict === 'violated' ? broken(report.sentence ?? 'The history breaks its level.') : null,
+  }
 }
 
 export class LevelSessions {
@@ -55,7 +72,12 @@ export class LevelSessions {
   constructor(cluster: Cluster, around: Around) {
     this.#cluster = cluster
     const { sessionsPerLevel: length = 0 } = cluster.plan.workload
-    this.sessions = [...this.#recorders].flatMap(([level, recorder], i) => Array.from({ length }, (_, j) => new LevelSession(i * length + j, { cluster, around, level, recorder, all: this })))
+    this.sessions = [...this.#recorders].flatMap(([level, recorder], i) =>
+      Array.from(
+        { length },
+        (_, j) => new LevelSession(i * length + j, { cluster, around, level, recorder, all: this }),
+      ),
+    )
   }
 
   /** Compares the age that a member states with the true one, at the moment of its answer. */
@@ -107,7 +129,10 @@ class LevelSession {
     this.#writer = new ClientSession(FIRST_CLIENT + index)
   }
 
-  /** Some sessions are older than the run: a forced recovery has lost their write. They ask for it until a member refuses them. */
+  /**
+   * Some sessions are older than the run: a forced recovery has lost their write. They ask for it until a member
+   * refuses them.
+   */
   begin(): void {
     this.#isFromBeforeRecovery = this.#parts.level === 'read-your-writes' && this.#random.next() < 0.5
     if (this.#isFromBeforeRecovery) {
@@ -136,20 +161,29 @@ class LevelSession {
       if (this.#isFromBeforeRecovery) this.#read(anyone, LOST_KEY)
       else if (this.#random.next() < READ_SHARE) this.#read(anyone, key)
       else if (this.#writer.isOpen) this.#write(this.#leader ?? anyone, key)
-      else this.#propose(this.#leader ?? anyone, this.#writer.open(), (outcome) => { if (outcome?.kind === 'applied') this.#writer.answered(outcome.reply) })
+      else
+        this.#propose(this.#leader ?? anyone, this.#writer.open(), (outcome) => {
+          if (outcome?.kind === 'applied') this.#writer.answered(outcome.reply)
+        })
     })
   }
 
   #read(nodeId: string, key: string): void {
     const complete = this.#invoke('read', key, null, nodeId)
     const demand = this.#positions.demand(this.#parts.level)
-    this.#ask(nodeId, (driver, done) => { driver.read(encodeQuery({ kind: 'get', key }), done, undefined, demand) }, (outcome) => {
-      if (outcome?.kind === 'unmet' && outcome.why === 'other-lineage') this.#beginAgain()
-      if (outcome?.kind !== 'answered') return complete('fail', null)
-      this.#positions.read(outcome.standing?.position ?? null)
-      const reply = decodeReply(outcome.reply)
-      complete('ok', reply?.kind === 'value' ? utf8Decode(reply.value) : null)
-    })
+    this.#ask(
+      nodeId,
+      (driver, done) => {
+        driver.read(encodeQuery({ kind: 'get', key }), done, undefined, demand)
+      },
+      (outcome) => {
+        if (outcome?.kind === 'unmet' && outcome.why === 'other-lineage') this.#beginAgain()
+        if (outcome?.kind !== 'answered') return complete('fail', null)
+        this.#positions.read(outcome.standing?.position ?? null)
+        const reply = decodeReply(outcome.reply)
+        complete('ok', reply?.kind === 'value' ? utf8Decode(reply.value) : null)
+      },
+    )
   }
 
   #write(nodeId: string, key: string): void {
@@ -172,14 +206,24 @@ class LevelSession {
     const demand = this.#positions.demand(this.#parts.level)
     this.#parts.cluster.adapted.issued(command)
     this.#parts.cluster.ledger.asked(command)
-    this.#ask(nodeId, (driver, done) => { driver.propose(command, done, undefined, demand) }, (outcome) => {
-      this.#leader = outcome?.kind === 'applied' ? nodeId : outcome?.kind === 'not-leader' ? outcome.leaderId : null
-      then(outcome)
-    })
+    this.#ask(
+      nodeId,
+      (driver, done) => {
+        driver.propose(command, done, undefined, demand)
+      },
+      (outcome) => {
+        this.#leader = outcome?.kind === 'applied' ? nodeId : outcome?.kind === 'not-leader' ? outcome.leaderId : null
+        then(outcome)
+      },
+    )
   }
 
   /** `then` is called once, with null if no answer came in time. */
-  #ask(nodeId: string, request: (driver: Driver, done: (outcome: Outcome) => void) => void, then: (outcome: Outcome | null) => void): void {
+  #ask(
+    nodeId: string,
+    request: (driver: Driver, done: (outcome: Outcome) => void) => void,
+    then: (outcome: Outcome | null) => void,
+  ): void {
     const { cluster, all, level } = this.#parts
     const node = cluster.node(nodeId)
     let isEnded = false
@@ -195,16 +239,28 @@ class LevelSession {
     this.isWaiting = true
     const done = (outcome: Outcome): void => {
       // A strong read is as of its beginning: Linearizability judges it.
-      if ('reply' in outcome && outcome.standing && level !== 'strong') all.answered(nodeId, outcome.kind === 'applied', outcome.standing)
-      cluster.call(cluster.nowMs + cluster.plan.network.delay.minMs, () => { end(outcome) })
+      if ('reply' in outcome && outcome.standing && level !== 'strong')
+        all.answered(nodeId, outcome.kind === 'applied', outcome.standing)
+      cluster.call(cluster.nowMs + cluster.plan.network.delay.minMs, () => {
+        end(outcome)
+      })
     }
-    cluster.queue.push(cluster.nowMs, EVENTS.request, node, 0, 0, this.#name, ({ driver }: SimulatedNode) => { if (driver !== null) request(driver, done) })
+    cluster.queue.push(cluster.nowMs, EVENTS.request, node, 0, 0, this.#name, ({ driver }: SimulatedNode) => {
+      if (driver !== null) request(driver, done)
+    })
     const { tickMs, electionTicks } = cluster.plan.timing
-    cluster.call(cluster.nowMs + PATIENCE_ELECTIONS * electionTicks * tickMs, () => { end(null) })
+    cluster.call(cluster.nowMs + PATIENCE_ELECTIONS * electionTicks * tickMs, () => {
+      end(null)
+    })
   }
 
   /** Records the beginning of an operation, and returns what records its end. */
-  #invoke(f: 'read' | 'write', key: string, input: string | null, node: string): (outcome: 'ok' | 'fail' | 'unknown', value: string | null) => void {
+  #invoke(
+    f: 'read' | 'write',
+    key: string,
+    input: string | null,
+    node: string,
+  ): (outcome: 'ok' | 'fail' | 'unknown', value: string | null) => void {
     const { cluster, recorder } = this.#parts
     const client = this.#name
     const id = recorder.invoke(client, f, key, input, cluster.nowMs)

@@ -1,14 +1,19 @@
-/** A session of the state machine as its client knows it: one after the other, each shared by so many askers as the plan has. */
+/**
+ * A session of the state machine as its client knows it: one after the other, each shared by so many askers as the plan
+ * has.
+ */
 import { decodeReply, encodeCommand, type Operation, type SingleOperation } from '../../core/statemachine'
 
-const idOf = (index: number, number: number): string => `${(index + 1).toString(16).padStart(8, '0')}${number.toString(16).padStart(8, '0')}`
+const idOf = (index: number, number: number): string =>
+  `${(index + 1).toString(16).padStart(8, '0')}${number.toString(16).padStart(8, '0')}`
 /** Ids from here on are of single operations. */
 const FIRST_SINGLE = 0x8000_0000
 /** The kind of a command comes first, then the id of its client. */
 const FIRST_CLIENT = encodeCommand({ kind: 'open-session', clientId: idOf(0, 0) }).slice(1, 5)
 
 /** A command of the first client, in any of its sessions. */
-export const isOfFirstClient = (command: Uint8Array): boolean => FIRST_CLIENT.every((byte, i) => command[i + 1] === byte)
+export const isOfFirstClient = (command: Uint8Array): boolean =>
+  FIRST_CLIENT.every((byte, i) => command[i + 1] === byte)
 
 export class ClientSession {
   readonly #index: number
@@ -62,12 +67,20 @@ export class ClientSession {
     const sequence = ++this.#sequence
     this.#outstanding.add(sequence)
     const [lowestOutstanding = sequence] = this.#outstanding
-    return { sequence, bytes: encodeCommand({ kind: 'operate', clientId: this.clientId, sequence, lowestOutstanding, operation }) }
+    return {
+      sequence,
+      bytes: encodeCommand({ kind: 'operate', clientId: this.clientId, sequence, lowestOutstanding, operation }),
+    }
   }
 
   /** Without the session. `after`: see the command. */
   operateOnce(operation: SingleOperation, after: number): Uint8Array {
-    return encodeCommand({ kind: 'once', clientId: idOf(this.#index, FIRST_SINGLE + this.#singles++), after, operation })
+    return encodeCommand({
+      kind: 'once',
+      clientId: idOf(this.#index, FIRST_SINGLE + this.#singles++),
+      after,
+      operation,
+    })
   }
 
   /** Nobody asks for this again. */

@@ -37,7 +37,8 @@ export class Workload {
     this.levels = new LevelSessions(cluster, this)
     this.#members = cluster.ids.slice(0, cluster.plan.nodes)
     this.repliesNeeded = cluster.adapter.repliesNeeded(cluster.plan.nodes)
-    cluster.describeCommand = (command) => this.#commands.get(fingerprint(command)) ?? (command[0] === 1 ? 'open a session' : 'a command')
+    cluster.describeCommand = (command) =>
+      this.#commands.get(fingerprint(command)) ?? (command[0] === 1 ? 'open a session' : 'a command')
   }
 
   begin(clients: readonly Asking[]): void {
@@ -65,23 +66,40 @@ export class Workload {
     const { clients, sessionsMax, expireShare = 0 } = this.#cluster.plan.workload
     // A client whose session ends loses its locks without being told.
     const areTaken = sessionsMax <= clients || expireShare > 0
-    return { operations: operations.filter(({ key }) => typeof key === 'string' && !this.#spoilt.has(key) && !(areTaken && key.startsWith('l'))) }
+    return {
+      operations: operations.filter(
+        ({ key }) => typeof key === 'string' && !this.#spoilt.has(key) && !(areTaken && key.startsWith('l')),
+      ),
+    }
   }
 
-  /** As whoever leads does with the session of a client that is gone; here of one that goes on. It holds where the session was not used since. */
+  /**
+   * As whoever leads does with the session of a client that is gone; here of one that goes on. It holds where the
+   * session was not used since.
+   */
   expireOldest(node: SimulatedNode): void {
     const cluster = this.#cluster
-    cluster.queue.push(cluster.nowMs, EVENTS.request, node, 0, 0, 'members', ({ application, driver }: SimulatedNode) => {
-      const [oldest] = application === null ? [] : openSessions(application)
-      if (oldest === undefined) return
-      const command = encodeCommand({ kind: 'expire-session', ...oldest })
-      cluster.adapted.issued(command)
-      cluster.ledger.asked(command)
-      driver?.propose(command, () => undefined)
-    })
+    cluster.queue.push(
+      cluster.nowMs,
+      EVENTS.request,
+      node,
+      0,
+      0,
+      'members',
+      ({ application, driver }: SimulatedNode) => {
+        const [oldest] = application === null ? [] : openSessions(application)
+        if (oldest === undefined) return
+        const command = encodeCommand({ kind: 'expire-session', ...oldest })
+        cluster.adapted.issued(command)
+        cluster.ledger.asked(command)
+        driver?.propose(command, () => undefined)
+      },
+    )
   }
 
-  /** What a client hears before it sends a single operation: any member that runs may tell, however old its state is. */
+  /**
+   * What a client hears before it sends a single operation: any member that runs may tell, however old its state is.
+   */
   place(): number {
     const application = this.#members.map((id) => this.#cluster.node(id).application).find((each) => each !== null)
     const reply = application ? decodeReply(application.query(encodeQuery({ kind: 'place' }))) : null
@@ -122,14 +140,27 @@ export class Workload {
     return operation
   }
 
-  completed(client: string, ask: Ask, operation: number, bytes: Uint8Array, invokedAtMs: number, nodeId: string, meaning: Exclude<Meaning, { kind: 'waiting' }>): void {
+  completed(
+    client: string,
+    ask: Ask,
+    operation: number,
+    bytes: Uint8Array,
+    invokedAtMs: number,
+    nodeId: string,
+    meaning: Exclude<Meaning, { kind: 'waiting' }>,
+  ): void {
     const { trace, nowMs, ledger } = this.#cluster
     trace.hash.number(operation)
     trace.hash.text(meaning.kind)
     if (meaning.kind === 'broken') {
-      this.#cluster.fail({
-        invariant: 'Exactly-Once', source: 'Ongaro 2014 (thesis), section 6.3', message: `${client} asked for ${ask.f} ${ask.key} and ${nodeId} answered ${meaning.reply}.`,
-      }, nodeId)
+      this.#cluster.fail(
+        {
+          invariant: 'Exactly-Once',
+          source: 'Ongaro 2014 (thesis), section 6.3',
+          message: `${client} asked for ${ask.f} ${ask.key} and ${nodeId} answered ${meaning.reply}.`,
+        },
+        nodeId,
+      )
       return
     }
     const outcome = meaning.kind === 'expired' ? 'unknown' : meaning.kind
@@ -144,6 +175,16 @@ export class Workload {
     if (ask.operation !== null && isOfFirstClient(bytes)) this.firstServedMs = invokedAtMs
     if (!trace.isTold) return
     const told = value === null ? null : JSON.stringify(value)
-    trace.tell({ kind: 'completed', atMs: nowMs, client, operation, f: ask.f, key: ask.key, outcome, value: told, node: nodeId })
+    trace.tell({
+      kind: 'completed',
+      atMs: nowMs,
+      client,
+      operation,
+      f: ask.f,
+      key: ask.key,
+      outcome,
+      value: told,
+      node: nodeId,
+    })
   }
 }

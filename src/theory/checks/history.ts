@@ -6,23 +6,43 @@ import { broken, history, kept, undecided, type Judged, type Observed } from './
 
 const BUDGET_STEPS = 500_000
 
-const done = ({ operations }: Observed, f: string): readonly ScriptedOperation[] => operations.filter((each) => each.f === f && each.outcome === 'ok')
-const valuesOf = ({ output }: Operation): readonly Value[] => (Array.isArray(output) ? output as readonly Value[] : [output])
+const done = ({ operations }: Observed, f: string): readonly ScriptedOperation[] =>
+  operations.filter((each) => each.f === f && each.outcome === 'ok')
+const valuesOf = ({ output }: Operation): readonly Value[] =>
+  Array.isArray(output) ? (output as readonly Value[]) : [output]
 const NO_READS = undecided('no read was answered', '没有任何读取得到答复')
 
 /** As in "Ben read x = 1 at n3". */
 function told({ operations }: Observed, { index, process, f, key, input, output }: Operation): Text {
   const [who, name, node] = [String(process), shown(key).replaceAll('"', ''), operations[index]?.node ?? '?']
-  if (f !== 'read') return { en: `${who} wrote ${name} = ${shown(input)} at ${node}`, zh: `${who} 在 ${node} 写入 ${name} = ${shown(input)}` }
+  if (f !== 'read')
+    return {
+      en: `${who} wrote ${name} = ${shown(input)} at ${node}`,
+      zh: `${who} 在 ${node} 写入 ${name} = ${shown(input)}`,
+    }
   if (output === null) return { en: `${who} found no ${name} at ${node}`, zh: `${who} 在 ${node} 没有读到 ${name}` }
-  return { en: `${who} read ${name} = ${shown(output)} at ${node}`, zh: `${who} 在 ${node} 读到 ${name} = ${shown(output)}` }
+  return {
+    en: `${who} read ${name} = ${shown(output)} at ${node}`,
+    zh: `${who} 在 ${node} 读到 ${name} = ${shown(output)}`,
+  }
 }
 
 /** Says of a read which earlier operation of the evidence it contradicts. */
 function contradiction(observed: Observed, evidence: readonly Operation[], culprit: Operation): Judged {
-  const before = evidence.filter((each) => each.completed < culprit.invoked && shown(each.f === 'read' ? each.output : each.input) !== shown(culprit.output)).at(-1)
+  const before = evidence
+    .filter(
+      (each) =>
+        each.completed < culprit.invoked &&
+        shown(each.f === 'read' ? each.output : each.input) !== shown(culprit.output),
+    )
+    .at(-1)
   const read = told(observed, culprit)
-  if (!before) return broken(`${read.en}, which no order of the operations explains`, `${read.zh}，任何操作顺序都无法解释这一结果`, history(evidence, culprit))
+  if (!before)
+    return broken(
+      `${read.en}, which no order of the operations explains`,
+      `${read.zh}，任何操作顺序都无法解释这一结果`,
+      history(evidence, culprit),
+    )
   const earlier = told(observed, before)
   return broken(`${read.en} after ${earlier.en}`, `${earlier.zh} 之后，${read.zh}`, history(evidence, culprit))
 }
@@ -31,16 +51,25 @@ function contradiction(observed: Observed, evidence: readonly Operation[], culpr
 export function linearizable(observed: Observed, mayBeSilent: boolean): Judged {
   const { operations } = observed
   if (!mayBeSilent && done(observed, 'read').length === 0) return NO_READS
-  const { verdict, failure } = checkLinearizable({ operations }, 'register', { budget: BUDGET_STEPS, explainBudget: BUDGET_STEPS })
+  const { verdict, failure } = checkLinearizable({ operations }, 'register', {
+    budget: BUDGET_STEPS,
+    explainBudget: BUDGET_STEPS,
+  })
   if (failure?.culprit) return contradiction(observed, failure.smallest, failure.culprit)
-  if (failure) return broken('no order of the operations explains the answers', '任何操作顺序都无法解释这些答复', history(failure.smallest))
-  if (verdict !== 'linearizable') return undecided('the search for an order of the operations took too long', '寻找操作顺序耗时过长')
+  if (failure)
+    return broken(
+      'no order of the operations explains the answers',
+      '任何操作顺序都无法解释这些答复',
+      history(failure.smallest),
+    )
+  if (verdict !== 'linearizable')
+    return undecided('the search for an order of the operations took too long', '寻找操作顺序耗时过长')
   const { length } = operations.filter(({ outcome }) => outcome === 'ok')
   return kept(`one order in time explains all ${length} answers`, `全部 ${length} 个答复都能用同一个时间顺序解释`)
 }
 
 const LEVELS = {
-  'causal': { en: 'shows an effect without its cause', zh: '只见结果而不见原因' },
+  causal: { en: 'shows an effect without its cause', zh: '只见结果而不见原因' },
   'read-your-writes': { en: 'misses a write of its own client', zh: '漏掉客户端自己的写入' },
 } as const
 
@@ -56,9 +85,18 @@ export function keepsLevel(observed: Observed, level: keyof typeof LEVELS): Judg
 export function converged(observed: Observed): Judged {
   const { verdict, evidence } = checkConsistency(observed, 'kv', 'eventual-convergence')
   const [one, other] = evidence.map((each) => told(observed, each))
-  if (one && other) return broken(`long after the last write, ${one.en} and ${other.en}`, `最后一次写入过去很久，${one.zh}，而 ${other.zh}`, history(evidence, evidence.at(-1)))
-  if (verdict !== 'ok' || done(observed, 'write').length === 0) return undecided('too few members were read after the last write', '最后一次写入之后被读取的节点太少')
-  return kept('after the last write has spread, all readers get the same value', '最后一次写入传开之后，所有读者都读到同一个值')
+  if (one && other)
+    return broken(
+      `long after the last write, ${one.en} and ${other.en}`,
+      `最后一次写入过去很久，${one.zh}，而 ${other.zh}`,
+      history(evidence, evidence.at(-1)),
+    )
+  if (verdict !== 'ok' || done(observed, 'write').length === 0)
+    return undecided('too few members were read after the last write', '最后一次写入之后被读取的节点太少')
+  return kept(
+    'after the last write has spread, all readers get the same value',
+    '最后一次写入传开之后，所有读者都读到同一个值',
+  )
 }
 
 /** Every request is answered before its client gives up. */
@@ -68,57 +106,106 @@ export function available({ operations }: Observed): Judged {
   const [first] = missed
   if (ended.length === 0) return undecided('nobody asked anything', '没有任何请求')
   if (!first) return kept(`all ${ended.length} requests were answered`, `全部 ${ended.length} 个请求都得到答复`)
-  return broken(`${missed.length} of ${ended.length} requests got no result, the first at ${first.node}`, `${ended.length} 个请求中有 ${missed.length} 个没有结果，第一个在 ${first.node}`, history([first], first))
+  return broken(
+    `${missed.length} of ${ended.length} requests got no result, the first at ${first.node}`,
+    `${ended.length} 个请求中有 ${missed.length} 个没有结果，第一个在 ${first.node}`,
+    history([first], first),
+  )
 }
 
-/** The P of CAP, as Gilbert and Lynch use it: during one cut, a write is asked for on one side, and afterwards a read on the other. */
+/**
+ * The P of CAP, as Gilbert and Lynch use it: during one cut, a write is asked for on one side, and afterwards a read on
+ * the other.
+ */
 export function partitioned({ operations, events, plan }: Observed): Judged {
   const ids = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`)
   for (const began of events) {
-    if (began.kind !== 'fault-began' || began.what.kind !== 'partition' || !['groups', 'isolate'].includes(began.what.shape)) continue
+    if (
+      began.kind !== 'fault-began' ||
+      began.what.kind !== 'partition' ||
+      !['groups', 'isolate'].includes(began.what.shape)
+    )
+      continue
     const untilMs = began.atMs + began.what.untilMs - began.what.atMs
     const cuts = cutsOf(began.what, ids)
-    const within = operations.filter(({ invokedAt, completedAt }) => (invokedAt ?? 0) >= began.atMs && (completedAt ?? Infinity) < untilMs)
-    const isAcross = (write: ScriptedOperation, read: ScriptedOperation): boolean => write.f === 'write' && read.f === 'read' && write.key === read.key
-      && (write.completedAt ?? Infinity) < (read.invokedAt ?? 0) && cuts.some(([from, to]) => from === write.node && to === read.node)
-    if (within.some((write) => within.some((read) => isAcross(write, read)))) return kept('a cut lay between a write and a later read', '一次写入和随后的读取被分区隔开')
+    const within = operations.filter(
+      ({ invokedAt, completedAt }) => (invokedAt ?? 0) >= began.atMs && (completedAt ?? Infinity) < untilMs,
+    )
+    const isAcross = (write: ScriptedOperation, read: ScriptedOperation): boolean =>
+      write.f === 'write' &&
+      read.f === 'read' &&
+      write.key === read.key &&
+      (write.completedAt ?? Infinity) < (read.invokedAt ?? 0) &&
+      cuts.some(([from, to]) => from === write.node && to === read.node)
+    if (within.some((write) => within.some((read) => isAcross(write, read))))
+      return kept('a cut lay between a write and a later read', '一次写入和随后的读取被分区隔开')
   }
   return broken('no cut lay between a write and a later read', '没有分区把写入和随后的读取隔开', null)
 }
 
 /** A write is acknowledged within the time. */
 export function progress({ operations }: Observed, fromMs: number, untilMs: number): Judged {
-  const within = operations.filter(({ f, completedAt }) => f !== 'read' && completedAt !== null && completedAt >= fromMs && completedAt <= untilMs)
+  const within = operations.filter(
+    ({ f, completedAt }) => f !== 'read' && completedAt !== null && completedAt >= fromMs && completedAt <= untilMs,
+  )
   const first = within.find(({ outcome }) => outcome === 'ok')
   const [from, until, at] = [seconds(fromMs), seconds(untilMs), seconds(first?.completedAt ?? 0)]
-  if (first) return kept(`a write was acknowledged at ${at.en}, within the promised ${from.en} to ${until.en}`, `${at.zh}时有写入得到确认，在承诺的 ${from.zh}至 ${until.zh}之内`)
-  return broken(`no write was acknowledged from ${from.en} to ${until.en}`, `从 ${from.zh}到 ${until.zh}没有任何写入得到确认`, history(within.slice(0, 3), within[0]))
+  if (first)
+    return kept(
+      `a write was acknowledged at ${at.en}, within the promised ${from.en} to ${until.en}`,
+      `${at.zh}时有写入得到确认，在承诺的 ${from.zh}至 ${until.zh}之内`,
+    )
+  return broken(
+    `no write was acknowledged from ${from.en} to ${until.en}`,
+    `从 ${from.zh}到 ${until.zh}没有任何写入得到确认`,
+    history(within.slice(0, 3), within[0]),
+  )
 }
 
-/** For keys whose writers have not seen each other: the last read of a key shows every write of it that was acknowledged. */
+/**
+ * For keys whose writers have not seen each other: the last read of a key shows every write of it that was
+ * acknowledged.
+ */
 export function nothingLost(observed: Observed): Judged {
   const reads = done(observed, 'read')
-  const pairs = done(observed, 'write').map((write) => ({ write, read: reads.findLast((read) => read.key === write.key && read.invoked > write.completed) }))
-  const lost = pairs.flatMap(({ write, read }) => (read && !valuesOf(read).includes(write.input) ? [{ write, read }] : []))
+  const pairs = done(observed, 'write').map((write) => ({
+    write,
+    read: reads.findLast((read) => read.key === write.key && read.invoked > write.completed),
+  }))
+  const lost = pairs.flatMap(({ write, read }) =>
+    read && !valuesOf(read).includes(write.input) ? [{ write, read }] : [],
+  )
   const [first] = lost
   if (first) {
     const [write, read] = [told(observed, first.write), told(observed, first.read)]
     const evidence = [...pairs.map((pair) => pair.write).filter(({ key }) => key === first.write.key), first.read]
-    return broken(`${write.en}, later ${read.en}, and in all ${lost.length} of ${pairs.length} acknowledged writes are lost`,
-      `${write.zh}，后来 ${read.zh}，${pairs.length} 个已确认的写入共丢失 ${lost.length} 个`, history(evidence, first.read))
+    return broken(
+      `${write.en}, later ${read.en}, and in all ${lost.length} of ${pairs.length} acknowledged writes are lost`,
+      `${write.zh}，后来 ${read.zh}，${pairs.length} 个已确认的写入共丢失 ${lost.length} 个`,
+      history(evidence, first.read),
+    )
   }
-  if (pairs.length === 0 || pairs.some(({ read }) => !read)) return undecided('not every acknowledged write could be read back', '未能读回每一个已确认的写入')
+  if (pairs.length === 0 || pairs.some(({ read }) => !read))
+    return undecided('not every acknowledged write could be read back', '未能读回每一个已确认的写入')
   return kept(`all ${pairs.length} acknowledged writes are still there`, `${pairs.length} 个已确认的写入全都还在`)
 }
 
-/** For a key with one writer, whose values rise: no read is older than a write that had ended before it began (a regular register, Lamport 1986). */
+/**
+ * For a key with one writer, whose values rise: no read is older than a write that had ended before it began (a regular
+ * register, Lamport 1986).
+ */
 export function seesFinishedWrites(observed: Observed): Judged {
   const [reads, writes] = [done(observed, 'read'), done(observed, 'write')]
   for (const read of reads) {
-    const missed = writes.findLast((write) => write.key === read.key && write.completed < read.invoked && Number(write.input) > Number(read.output))
-    if (missed) return contradiction(observed, [...writes.filter(({ input }) => input === read.output), missed, read], read)
+    const missed = writes.findLast(
+      (write) => write.key === read.key && write.completed < read.invoked && Number(write.input) > Number(read.output),
+    )
+    if (missed)
+      return contradiction(observed, [...writes.filter(({ input }) => input === read.output), missed, read], read)
   }
-  return reads.length === 0 ? NO_READS : kept(`none of ${reads.length} reads misses a finished write`, `${reads.length} 次读取没有一次漏掉已完成的写入`)
+  return reads.length === 0
+    ? NO_READS
+    : kept(`none of ${reads.length} reads misses a finished write`, `${reads.length} 次读取没有一次漏掉已完成的写入`)
 }
 
 /** PBFT: each result rests on f + 1 equal replies, and no two correct replicas answer one request differently. */
@@ -129,14 +216,30 @@ export function equalReplies({ operations, plan }: Observed): Judged {
     const [who, result] = [String(operation.process), shown(operation.output)]
     const replies = Object.entries(operation.replies).map(([node, value]) => ({ node, value: shown(value) }))
     const { length } = replies.filter(({ value }) => value === result)
-    const other = replies.find(({ node, value }) => value !== result && !plan.byzantine.some((liar) => liar.node === node))
-    const reason = history(accepted.filter(({ output, key }) => key === operation.key && shown(output) === result), operation)
-    if (length < needed) return broken(`${who} believed ${length} equal replies, and ${needed} are needed`, `${who} 只凭 ${length} 个相同的答复就相信了结果，而至少需要 ${needed} 个`, reason)
+    const other = replies.find(
+      ({ node, value }) => value !== result && !plan.byzantine.some((liar) => liar.node === node),
+    )
+    const reason = history(
+      accepted.filter(({ output, key }) => key === operation.key && shown(output) === result),
+      operation,
+    )
+    if (length < needed)
+      return broken(
+        `${who} believed ${length} equal replies, and ${needed} are needed`,
+        `${who} 只凭 ${length} 个相同的答复就相信了结果，而至少需要 ${needed} 个`,
+        reason,
+      )
     if (other) {
-      return broken(`${who} got the result ${result} from ${length} replicas, but the correct replica ${other.node} computed ${other.value} for the same request`,
-        `${who} 从 ${length} 个副本得到结果 ${result}，而正确的副本 ${other.node} 对同一请求算出了 ${other.value}`, reason)
+      return broken(
+        `${who} got the result ${result} from ${length} replicas, but the correct replica ${other.node} computed ${other.value} for the same request`,
+        `${who} 从 ${length} 个副本得到结果 ${result}，而正确的副本 ${other.node} 对同一请求算出了 ${other.value}`,
+        reason,
+      )
     }
   }
   if (accepted.length === 0) return undecided('no request was answered', '没有任何请求得到答复')
-  return kept(`each of ${accepted.length} results rests on at least ${needed} equal replies`, `${accepted.length} 个结果各有至少 ${needed} 个相同的答复作依据`)
+  return kept(
+    `each of ${accepted.length} results rests on at least ${needed} equal replies`,
+    `${accepted.length} 个结果各有至少 ${needed} 个相同的答复作依据`,
+  )
 }

@@ -16,15 +16,37 @@ export interface Observed {
 
 export type Judged = Pick<Finding, 'outcome' | 'clause' | 'reason'>
 
-export const kept = (en: string, zh: string, reason: Reason | null = null): Judged => ({ outcome: 'kept', clause: { en, zh }, reason })
-export const broken = (en: string, zh: string, reason: Reason | null): Judged => ({ outcome: 'broken', clause: { en, zh }, reason })
-export const undecided = (en: string, zh: string): Judged => ({ outcome: 'undecided', clause: { en, zh }, reason: null })
+export const kept = (en: string, zh: string, reason: Reason | null = null): Judged => ({
+  outcome: 'kept',
+  clause: { en, zh },
+  reason,
+})
+export const broken = (en: string, zh: string, reason: Reason | null): Judged => ({
+  outcome: 'broken',
+  clause: { en, zh },
+  reason,
+})
+export const undecided = (en: string, zh: string): Judged => ({
+  outcome: 'undecided',
+  clause: { en, zh },
+  reason: null,
+})
 
-export const history = (operations: readonly Operation[], marked: Operation | null = null): Reason =>
-  ({ kind: 'history', operations: [...operations].sort((one, other) => one.index - other.index), marked: marked?.index ?? null })
+export const history = (operations: readonly Operation[], marked: Operation | null = null): Reason => ({
+  kind: 'history',
+  operations: [...operations].sort((one, other) => one.index - other.index),
+  marked: marked?.index ?? null,
+})
 export const trace = (steps: readonly Step[]): Reason => ({ kind: 'trace', steps })
 export const step = (atMs: number, en: string, zh: string): Step => ({ atMs, text: { en, zh } })
 
 /** What a checker's finding is called if it is kept, and if it is broken. */
-export const labels = (keptEn: string, keptZh: string, brokenEn: string, brokenZh: string): Readonly<Record<'kept' | 'broken', Text>> =>
-  ({ kept: { en: keptEn, zh: keptZh }, broken: { en: brokenEn, zh: brokenZh } })
+export const labels = (
+  keptEn: string,
+  keptZh: string,
+  brokenEn: string,
+  brokenZh: string,
+): Readonly<Record<'kept' | 'broken', Text>> => ({
+  kept: { en: keptEn, zh: keptZh },
+  broken: { en: brokenEn, zh: brokenZh },
+})

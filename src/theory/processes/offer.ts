@@ -11,11 +11,18 @@ export const needsProcesses = ({ runs }: Scenario): boolean => runs.kind === 'pr
 export function procedureOf({ runs, real }: Scenario, settings: Settings): Procedure | null {
   const data = runs.kind === 'processes' ? runs : real
   if (data === undefined || Object.entries(data.needs ?? {}).some(([id, value]) => settings[id] !== value)) return null
-  return { sides: tuned<Procedure['sides']>(data.sides, settings), checks: tuned<Procedure['checks']>(data.checks, settings) }
+  return {
+    sides: tuned<Procedure['sides']>(data.sides, settings),
+    checks: tuned<Procedure['checks']>(data.checks, settings),
+  }
 }
 
 /** A search is for the simulator alone. */
-export const canRunOnProcesses = (scenario: Scenario, settings = settingsOf(scenario, 'holds'), half: Half = 'holds'): boolean =>
-  !(half === 'breaks' && 'among' in scenario.breaks) && procedureOf(scenario, settings) !== null
+export const canRunOnProcesses = (
+  scenario: Scenario,
+  settings = settingsOf(scenario, 'holds'),
+  half: Half = 'holds',
+): boolean => !(half === 'breaks' && 'among' in scenario.breaks) && procedureOf(scenario, settings) !== null
 
-export const stepsOnProcesses = (scenario: Scenario, settings: Settings): readonly Text[] => stagesOf(procedureOf(scenario, settings)?.sides ?? []).map(({ text }) => text)
+export const stepsOnProcesses = (scenario: Scenario, settings: Settings): readonly Text[] =>
+  stagesOf(procedureOf(scenario, settings)?.sides ?? []).map(({ text }) => text)

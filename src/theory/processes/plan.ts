@@ -61,11 +61,17 @@ export interface Alter {
 }
 
 export type ProcessStep =
-  /** Waits until all states hold at once and each member has answered `rounds` times. Then it keeps what the console shows, under `name`. */
+  /**
+   * Waits until all states hold at once and each member has answered `rounds` times. Then it keeps what the console
+   * shows, under `name`.
+   */
   | { readonly do: 'look'; readonly name?: string; readonly until: readonly Awaited[]; readonly rounds?: number }
   /** `freeze` is SIGSTOP, sent past the console. */
   | { readonly do: 'kill' | 'stop' | 'start' | 'freeze' | 'lead' | 'remove'; readonly node: Who }
-  /** `write-on`: one client writes until the last step has ended. `raise-option`: a new value of an option that needs a restart. */
+  /**
+   * `write-on`: one client writes until the last step has ended. `raise-option`: a new value of an option that needs a
+   * restart.
+   */
   | { readonly do: 'add' | 'heal' | 'load' | 'write-on' | 'raise-option' | 'stop-all' | 'start-all' }
   /** A fault in one direction. A cut is in both, unless `isOneWay`. */
   | (Ends & { readonly do: 'slow'; readonly latencyMs: number })
@@ -87,7 +93,8 @@ export type ProcessCheck =
   | { readonly name: 'validated' | 'life' | 'one-event-each' | 'no-failed-write' | 'quorum-kept' }
   /** The checkers of simulated runs that need only the history. */
   | { readonly name: 'linearizable'; readonly mayBeSilent?: true }
-  | { readonly name: 'available' | 'partitioned' | 'converged' | 'causal' | 'read-your-writes' } | { readonly name: 'nothing-lost' }
+  | { readonly name: 'available' | 'partitioned' | 'converged' | 'causal' | 'read-your-writes' }
+  | { readonly name: 'nothing-lost' }
   | { readonly name: 'progress'; readonly look: string; readonly untilLook: string }
 
 export interface ClusterShape {
@@ -109,4 +116,7 @@ export interface Procedure {
 }
 
 /** The cluster that the console's own claims are tried on. */
-export const RAFT_OF_THREE = { title: { en: 'Raft, three processes', zh: 'Raft，三个进程' }, cluster: { protocol: 'raft', nodes: 3 } } as const
+export const RAFT_OF_THREE = {
+  title: { en: 'Raft, three processes', zh: 'Raft，三个进程' },
+  cluster: { protocol: 'raft', nodes: 3 },
+} as const

@@ -35,7 +35,10 @@ export interface Sight {
 export interface Look extends Sight {
   readonly name: string
   readonly until: readonly Awaited[]
-  /** How long the first of the states took to appear, counted in rounds of answers, so that a stall adds nothing. Null: it did not appear. */
+  /**
+   * How long the first of the states took to appear, counted in rounds of answers, so that a stall adds nothing. Null:
+   * it did not appear.
+   */
   readonly afterMs: number | null
 }
 
@@ -102,8 +105,12 @@ function changed(data: unknown, [next, ...rest]: Alter['path'], value: Alter['va
   if (next === undefined) return value
   const fields = data as Readonly<Record<string, unknown>>
   if (typeof next === 'string') return { ...fields, [next]: changed(fields[next], rest, value) }
-  const isChosen = (item: Readonly<Record<string, unknown>>): boolean => Object.entries(next).every(([name, wanted]) => item[name] === wanted)
-  return (data as readonly (typeof fields)[]).flatMap((item) => (isChosen(item) ? changed(item, rest, value) ?? [] : [item]))
+  const isChosen = (item: Readonly<Record<string, unknown>>): boolean =>
+    Object.entries(next).every(([name, wanted]) => item[name] === wanted)
+  return (data as readonly (typeof fields)[]).flatMap((item) =>
+    isChosen(item) ? (changed(item, rest, value) ?? []) : [item],
+  )
 }
 
-export const altered = (record: RunRecord, { path, value }: Pick<Alter, 'path' | 'value'>): RunRecord => changed(record, path, value) as RunRecord
+export const altered = (record: RunRecord, { path, value }: Pick<Alter, 'path' | 'value'>): RunRecord =>
+  changed(record, path, value) as RunRecord

@@ -14,9 +14,22 @@ const basis = ({ axis }: Polarised): string => (axis === 'z' ? '+' : '×')
 
 function storyOf({ alice, eve, bob }: Photon, number: number): readonly Step[] {
   return [
-    told(`Alice sends photon ${number}: bit ${alice.bit} in the basis ${basis(alice)}.`, `Alice 发出第 ${number} 个光子：用 ${basis(alice)} 基编码比特 ${alice.bit}。`),
-    ...(eve ? [told(`Eve measures it in the basis ${basis(eve)}, and sends on what she saw.`, `Eve 用 ${basis(eve)} 基测量，再按测得的结果重发。`)] : []),
-    told(`Bob measures in Alice's basis ${basis(bob)}, and yet reads ${bob.bit}.`, `Bob 用了与 Alice 相同的 ${basis(bob)} 基，却读到 ${bob.bit}。`),
+    told(
+      `Alice sends photon ${number}: bit ${alice.bit} in the basis ${basis(alice)}.`,
+      `Alice 发出第 ${number} 个光子：用 ${basis(alice)} 基编码比特 ${alice.bit}。`,
+    ),
+    ...(eve
+      ? [
+          told(
+            `Eve measures it in the basis ${basis(eve)}, and sends on what she saw.`,
+            `Eve 用 ${basis(eve)} 基测量，再按测得的结果重发。`,
+          ),
+        ]
+      : []),
+    told(
+      `Bob measures in Alice's basis ${basis(bob)}, and yet reads ${bob.bit}.`,
+      `Bob 用了与 Alice 相同的 ${basis(bob)} 基，却读到 ${bob.bit}。`,
+    ),
   ]
 }
 
@@ -26,12 +39,18 @@ function sharesKey({ photons }: QuantumRecord): Judged {
   const [rate, limit] = [percent(errorRate), percent(ERROR_RATE_MAX)]
   const first = photons.find((photon) => photon.use === 'compared' && isWrong(photon))
   if (first && errorRate > ERROR_RATE_MAX) {
-    return broken(`${errors} of ${compared} compared bits differ (${rate} %, over ${limit} %), so Alice and Bob throw the key away`,
-      `比对的 ${compared} 个比特中有 ${errors} 个不同（${rate}%，超过 ${limit}%），Alice 和 Bob 只能丢弃密钥`, trace(storyOf(first, photons.indexOf(first) + 1)))
+    return broken(
+      `${errors} of ${compared} compared bits differ (${rate} %, over ${limit} %), so Alice and Bob throw the key away`,
+      `比对的 ${compared} 个比特中有 ${errors} 个不同（${rate}%，超过 ${limit}%），Alice 和 Bob 只能丢弃密钥`,
+      trace(storyOf(first, photons.indexOf(first) + 1)),
+    )
   }
-  if (errors + differing === 0) return kept(`Alice and Bob have the same key of ${keyBits} bits`, `Alice 和 Bob 得到了相同的 ${keyBits} 比特密钥`)
-  return kept(`the error rate of ${rate} % is within ${limit} %, so a secret key can still be distilled from the ${keyBits} bits, of which ${differing} differ`,
-    `误码率 ${rate}% 未超过 ${limit}%，仍可从 ${keyBits} 个比特（其中 ${differing} 个不同）中提取出安全的密钥`)
+  if (errors + differing === 0)
+    return kept(`Alice and Bob have the same key of ${keyBits} bits`, `Alice 和 Bob 得到了相同的 ${keyBits} 比特密钥`)
+  return kept(
+    `the error rate of ${rate} % is within ${limit} %, so a secret key can still be distilled from the ${keyBits} bits, of which ${differing} differ`,
+    `误码率 ${rate}% 未超过 ${limit}%，仍可从 ${keyBits} 个比特（其中 ${differing} 个不同）中提取出安全的密钥`,
+  )
 }
 
 function electsOne({ elections }: QuantumRecord): Judged {
@@ -41,28 +60,65 @@ function electsOne({ elections }: QuantumRecord): Judged {
   if (none + several > 0) {
     const at = elections.findIndex((leaders) => leaders.length !== 1)
     const names = elections[at]?.map((member) => `n${member + 1}`) ?? []
-    return broken(`of ${all} elections, ${none} had no leader and ${several} had several`, `${all} 次选举中，${none} 次没有领导者，${several} 次有多个领导者`, trace([
-      names.length === 0 ? told(`In election ${at + 1}, all members measure 0.`, `第 ${at + 1} 次选举中，所有节点都测得 0。`)
-        : told(`In election ${at + 1}, ${names.join(' and ')} measure 1.`, `第 ${at + 1} 次选举中，${names.join('、')} 都测得 1。`),
-    ]))
+    return broken(
+      `of ${all} elections, ${none} had no leader and ${several} had several`,
+      `${all} 次选举中，${none} 次没有领导者，${several} 次有多个领导者`,
+      trace([
+        names.length === 0
+          ? told(`In election ${at + 1}, all members measure 0.`, `第 ${at + 1} 次选举中，所有节点都测得 0。`)
+          : told(
+              `In election ${at + 1}, ${names.join(' and ')} measure 1.`,
+              `第 ${at + 1} 次选举中，${names.join('、')} 都测得 1。`,
+            ),
+      ]),
+    )
   }
   const chi = chiSquare.toFixed(1)
-  if (chiSquare <= CHI_SQUARE_MAX) return kept(`each of ${all} elections had one leader, in fair shares (χ² = ${chi})`, `${all} 次选举每次恰有一个领导者，且机会均等（χ² = ${chi}）`)
-  return broken(`the members do not win equally often (χ² = ${chi})`, `各节点当选的机会不均等（χ² = ${chi}）`, trace([told(`They won ${wins.join(', ')} times.`, `它们分别当选 ${wins.join('、')} 次。`)]))
+  if (chiSquare <= CHI_SQUARE_MAX)
+    return kept(
+      `each of ${all} elections had one leader, in fair shares (χ² = ${chi})`,
+      `${all} 次选举每次恰有一个领导者，且机会均等（χ² = ${chi}）`,
+    )
+  return broken(
+    `the members do not win equally often (χ² = ${chi})`,
+    `各节点当选的机会不均等（χ² = ${chi}）`,
+    trace([told(`They won ${wins.join(', ')} times.`, `它们分别当选 ${wins.join('、')} 次。`)]),
+  )
 }
 
 function beatsCopying({ relay: { qubits, teleported, copied } }: QuantumRecord): Judged {
   if (qubits === 0) return undecided('no qubit was sent', '没有发送量子比特')
   const fidelity = (teleported / qubits).toFixed(3)
-  if (teleported / qubits > CLASSICAL_FIDELITY) return kept(`teleportation has a fidelity of ${fidelity}, above 2/3`, `隐形传态的保真度为 ${fidelity}，高于 2/3`)
-  return broken(`teleportation has a fidelity of ${fidelity}, and measuring and copying reaches 2/3`, `隐形传态的保真度只有 ${fidelity}，而测量后复制就能达到 2/3`, trace([
-    told(`${teleported} of ${qubits} teleported qubits pass Bob's test.`, `隐形传态的 ${qubits} 个量子比特中，${teleported} 个通过了 Bob 的检验。`),
-    told(`${copied} pass if Alice just measures them and tells Bob the result.`, `如果 Alice 直接测量并把结果告诉 Bob，则有 ${copied} 个通过。`),
-  ]))
+  if (teleported / qubits > CLASSICAL_FIDELITY)
+    return kept(`teleportation has a fidelity of ${fidelity}, above 2/3`, `隐形传态的保真度为 ${fidelity}，高于 2/3`)
+  return broken(
+    `teleportation has a fidelity of ${fidelity}, and measuring and copying reaches 2/3`,
+    `隐形传态的保真度只有 ${fidelity}，而测量后复制就能达到 2/3`,
+    trace([
+      told(
+        `${teleported} of ${qubits} teleported qubits pass Bob's test.`,
+        `隐形传态的 ${qubits} 个量子比特中，${teleported} 个通过了 Bob 的检验。`,
+      ),
+      told(
+        `${copied} pass if Alice just measures them and tells Bob the result.`,
+        `如果 Alice 直接测量并把结果告诉 Bob，则有 ${copied} 个通过。`,
+      ),
+    ]),
+  )
 }
 
 export const judgeQuantum = (record: QuantumRecord): readonly Finding[] => [
   findingOf('shares-key', 0, sharesKey(record), labels('key kept', '密钥可用', 'key thrown away', '密钥被丢弃')),
-  findingOf('elects-one', 0, electsOne(record), labels('one leader, fairly', '公平选出一个领导者', 'election fails', '选举失败')),
-  findingOf('beats-copying', 0, beatsCopying(record), labels('better than copying', '优于测量后复制', 'no better than copying', '不如测量后复制')),
+  findingOf(
+    'elects-one',
+    0,
+    electsOne(record),
+    labels('one leader, fairly', '公平选出一个领导者', 'election fails', '选举失败'),
+  ),
+  findingOf(
+    'beats-copying',
+    0,
+    beatsCopying(record),
+    labels('better than copying', '优于测量后复制', 'no better than copying', '不如测量后复制'),
+  ),
 ]

@@ -30,16 +30,26 @@ export interface QuantumRecord {
   readonly photons: readonly Photon[]
   /** Of each election: the members that measured 1. */
   readonly elections: readonly (readonly number[])[]
-  /** Of `qubits`, how many passed Bob's test for the prepared state: after teleportation, and after Alice measured them and Bob made a copy. */
+  /**
+   * Of `qubits`, how many passed Bob's test for the prepared state: after teleportation, and after Alice measured them
+   * and Bob made a copy.
+   */
   readonly relay: { readonly qubits: number; readonly teleported: number; readonly copied: number }
 }
 
 const PHOTON_AXES = ['z', 'x'] as const
-const pick = <Item>(random: Random, items: readonly Item[]): Item => present(items[random.integer(0, items.length)], 'there is an item')
-const prepare = (random: Random, axes: readonly Axis[]): Polarised => ({ axis: pick(random, axes), bit: pick(random, [0, 1] as const) })
+const pick = <Item>(random: Random, items: readonly Item[]): Item =>
+  present(items[random.integer(0, items.length)], 'there is an item')
+const prepare = (random: Random, axes: readonly Axis[]): Polarised => ({
+  axis: pick(random, axes),
+  bit: pick(random, [0, 1] as const),
+})
 
 /** Returns the result, which is also the state after the measurement. */
-const measure = (random: Random, { axis: prepared, bit }: Polarised, axis: Axis): Polarised => ({ axis, bit: random.next() < SAME_BIT[prepared][axis] ? bit : bit === 0 ? 1 : 0 })
+const measure = (random: Random, { axis: prepared, bit }: Polarised, axis: Axis): Polarised => ({
+  axis,
+  bit: random.next() < SAME_BIT[prepared][axis] ? bit : bit === 0 ? 1 : 0,
+})
 
 function sendPhoton(random: Random, interceptedShare: number): Photon {
   const alice = prepare(random, PHOTON_AXES)

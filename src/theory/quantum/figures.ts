@@ -10,13 +10,24 @@ export const CLASSICAL_FIDELITY = 2 / 3
 export const isWrong = ({ alice, bob }: Photon): boolean => alice.bit !== bob.bit
 
 export function keyFigures(photons: readonly Photon[]) {
-  const [compared = [], key = []] = (['compared', 'key'] as const).map((wanted) => photons.filter(({ use }) => use === wanted))
+  const [compared = [], key = []] = (['compared', 'key'] as const).map((wanted) =>
+    photons.filter(({ use }) => use === wanted),
+  )
   const errors = compared.filter(isWrong).length
-  return { compared: compared.length, errors, errorRate: errors / compared.length, keyBits: key.length, differing: key.filter(isWrong).length }
+  return {
+    compared: compared.length,
+    errors,
+    errorRate: errors / compared.length,
+    keyBits: key.length,
+    differing: key.filter(isWrong).length,
+  }
 }
 
 export function electionFigures(elections: QuantumRecord['elections']) {
-  const wins = Array.from({ length: MEMBERS }, (_, member) => elections.filter((leaders) => leaders.length === 1 && leaders[0] === member).length)
+  const wins = Array.from(
+    { length: MEMBERS },
+    (_, member) => elections.filter((leaders) => leaders.length === 1 && leaders[0] === member).length,
+  )
   const none = elections.filter((leaders) => leaders.length === 0).length
   const several = elections.filter((leaders) => leaders.length > 1).length
   const mean = (elections.length - none - several) / MEMBERS

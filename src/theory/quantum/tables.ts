@@ -12,7 +12,9 @@ export const SAME_BIT: Readonly<Record<Axis, Readonly<Record<Axis, number>>>> = 
 }
 
 export const MEMBERS = 4
-/** The chance of each result of four members, who measure one qubit each. Bit i of the index is the result of member i. */
+/**
+ * The chance of each result of four members, who measure one qubit each. Bit i of the index is the result of member i.
+ */
 export const ELECTIONS = {
   /** (|0001⟩ + |0010⟩ + |0100⟩ + |1000⟩) / 2 */
   entangled: [0, 1, 1, 0, 1, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0].map((share) => share / 4),

@@ -1,7 +1,12 @@
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'byzantine-faults', number: 6, chapter: 'models', seed: 1, picture: 'logs', takesSeconds: 0.3,
+  id: 'byzantine-faults',
+  number: 6,
+  chapter: 'models',
+  seed: 1,
+  picture: 'logs',
+  takesSeconds: 0.3,
   title: { en: 'Byzantine faults: members that lie', zh: '拜占庭故障：节点会说谎' },
   formula: 'F_byzantine = {nᵢ → f(nᵢ) | f is any function}',
   explanation: [
@@ -22,39 +27,76 @@ export default {
       zh: '有两个说谎者时，两个法定人数的交集可能全是说谎者。它们对 n3 是一副面孔，对 n4 是另一副，而 n3 与 n4 之间的链路又很慢。两个正确的副本都看到三方一致，却各自提交了不同的请求。',
     },
   ],
-  source: 'Lamport, Shostak and Pease, The Byzantine Generals Problem, 1982; Castro and Liskov, Practical Byzantine Fault Tolerance, 1999, section 3',
+  source:
+    'Lamport, Shostak and Pease, The Byzantine Generals Problem, 1982; Castro and Liskov, Practical Byzantine Fault Tolerance, 1999, section 3',
   guess: {
     question: { en: 'How many liars can four replicas tolerate?', zh: '四个副本能容忍几个说谎者？' },
-    options: [{ en: 'None', zh: '一个也不能' }, { en: 'One', zh: '一个' }, { en: 'Two', zh: '两个' }],
+    options: [
+      { en: 'None', zh: '一个也不能' },
+      { en: 'One', zh: '一个' },
+      { en: 'Two', zh: '两个' },
+    ],
     answer: 1,
   },
   assumptions: [
-    { kind: 'slider', id: 'liars', value: 1, min: 0, max: 2, step: 1, label: { en: 'Liars among the four replicas', zh: '四个副本中的说谎者数量' } },
+    {
+      kind: 'slider',
+      id: 'liars',
+      value: 1,
+      min: 0,
+      max: 2,
+      step: 1,
+      label: { en: 'Liars among the four replicas', zh: '四个副本中的说谎者数量' },
+    },
   ],
   runs: {
-    kind: 'simulation', checks: [{ name: 'agreement' }, { name: 'progress', fromMs: 0, untilMs: 6_000 }],
-    sides: [{
-      title: { en: 'PBFT, four replicas', zh: 'PBFT，四个副本' },
-      story: {
-        protocol: 'pbft', nodes: 4, durationMs: 6_000,
-        byzantine: {
-          $: 'liars',
-          cases: {
-            1: [{ node: 'n1', kind: 'liar', behaviour: 'equivocate', fromMs: 0, untilMs: 6_000 }],
-            2: [{ node: 'n1', kind: 'twins', reshuffleMs: 60_000, halves: [['n3'], ['n4']] }, { node: 'n2', kind: 'twins', reshuffleMs: 60_000, halves: [['n3'], ['n4']] }],
+    kind: 'simulation',
+    checks: [{ name: 'agreement' }, { name: 'progress', fromMs: 0, untilMs: 6_000 }],
+    sides: [
+      {
+        title: { en: 'PBFT, four replicas', zh: 'PBFT，四个副本' },
+        story: {
+          protocol: 'pbft',
+          nodes: 4,
+          durationMs: 6_000,
+          byzantine: {
+            $: 'liars',
+            cases: {
+              1: [{ node: 'n1', kind: 'liar', behaviour: 'equivocate', fromMs: 0, untilMs: 6_000 }],
+              2: [
+                { node: 'n1', kind: 'twins', reshuffleMs: 60_000, halves: [['n3'], ['n4']] },
+                { node: 'n2', kind: 'twins', reshuffleMs: 60_000, halves: [['n3'], ['n4']] },
+              ],
+            },
           },
+          faults: {
+            $: 'liars',
+            cases: {
+              2: [
+                { kind: 'late', from: 'n3', to: 'n4', byMs: 300, atMs: 0, untilMs: 2_000 },
+                { kind: 'late', from: 'n4', to: 'n3', byMs: 300, atMs: 0, untilMs: 2_000 },
+              ],
+            },
+          },
+          clients: [
+            { name: 'Ann', fromMs: 500, rounds: 3, steps: [{ f: 'write', key: 'x', at: 'n3' }] },
+            { name: 'Ben', fromMs: 500, rounds: 3, steps: [{ f: 'write', key: 'x', at: 'n4' }] },
+          ],
         },
-        faults: { $: 'liars', cases: { 2: [{ kind: 'late', from: 'n3', to: 'n4', byMs: 300, atMs: 0, untilMs: 2_000 }, { kind: 'late', from: 'n4', to: 'n3', byMs: 300, atMs: 0, untilMs: 2_000 }] } },
-        clients: [
-          { name: 'Ann', fromMs: 500, rounds: 3, steps: [{ f: 'write', key: 'x', at: 'n3' }] },
-          { name: 'Ben', fromMs: 500, rounds: 3, steps: [{ f: 'write', key: 'x', at: 'n4' }] },
-        ],
       },
-    }],
+    ],
   },
-  holds: { says: { en: 'With one liar among four, all correct replicas apply the same requests.', zh: '四个副本中有一个说谎者时，所有正确的副本执行相同的请求。' } },
+  holds: {
+    says: {
+      en: 'With one liar among four, all correct replicas apply the same requests.',
+      zh: '四个副本中有一个说谎者时，所有正确的副本执行相同的请求。',
+    },
+  },
   breaks: {
-    without: 'liars', settings: { liars: 2 }, runsMax: 50, called: { en: 'At most f of 3f + 1 replicas lie', zh: '3f + 1 个副本中至多 f 个说谎' },
+    without: 'liars',
+    settings: { liars: 2 },
+    runsMax: 50,
+    called: { en: 'At most f of 3f + 1 replicas lie', zh: '3f + 1 个副本中至多 f 个说谎' },
     says: { en: 'With two liars there are two truths.', zh: '有两个说谎者，就有两种真相。' },
   },
 } satisfies Scenario

@@ -1,7 +1,12 @@
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'chain-replication', number: 18, chapter: 'replication', seed: 1, picture: 'messages', takesSeconds: 0.3,
+  id: 'chain-replication',
+  number: 18,
+  chapter: 'replication',
+  seed: 1,
+  picture: 'messages',
+  takesSeconds: 0.3,
   title: { en: 'Chain replication: in at the head, out at the tail', zh: '链式复制：链头写入，链尾读取' },
   formula: 'ReplicationStrategy::ChainReplication',
   explanation: [
@@ -22,37 +27,73 @@ export default {
       zh: '让中间的节点也承担读取，是个诱人的想法。但它得知提交比链尾晚。如果它不问链尾就答复，Ben 就可能先读到新值，再读到旧值。',
     },
   ],
-  source: 'van Renesse and Schneider, Chain Replication for Supporting High Throughput and Availability, 2004, section 3; Terrace and Freedman, Object Storage on CRAQ, 2009',
+  source:
+    'van Renesse and Schneider, Chain Replication for Supporting High Throughput and Availability, 2004, section 3; Terrace and Freedman, Object Storage on CRAQ, 2009',
   guess: {
-    question: { en: 'Which member is the first to know that a write is committed?', zh: '哪个节点最先知道写入已经提交？' },
-    options: [{ en: 'The head', zh: '链头' }, { en: 'The middle', zh: '中间的节点' }, { en: 'The tail', zh: '链尾' }],
+    question: {
+      en: 'Which member is the first to know that a write is committed?',
+      zh: '哪个节点最先知道写入已经提交？',
+    },
+    options: [
+      { en: 'The head', zh: '链头' },
+      { en: 'The middle', zh: '中间的节点' },
+      { en: 'The tail', zh: '链尾' },
+    ],
     answer: 2,
   },
   assumptions: [
-    { kind: 'switch', id: 'atTail', value: true, label: { en: 'Only the tail answers reads', zh: '只有链尾答复读取' }, hint: { en: 'If off: every second read goes to the middle, at the level “eventual”.', zh: '关闭后，每隔一次读取就按“最终一致”级别发给中间的节点。' } },
+    {
+      kind: 'switch',
+      id: 'atTail',
+      value: true,
+      label: { en: 'Only the tail answers reads', zh: '只有链尾答复读取' },
+      hint: {
+        en: 'If off: every second read goes to the middle, at the level “eventual”.',
+        zh: '关闭后，每隔一次读取就按“最终一致”级别发给中间的节点。',
+      },
+    },
     { kind: 'switch', id: 'kill', value: true, label: { en: 'The middle member is killed', zh: '中间的节点被终止' } },
   ],
   runs: {
-    kind: 'simulation', checks: [{ name: 'linearizable' }, { name: 'progress', fromMs: 4_200, untilMs: 8_000 }],
-    sides: [{
-      title: { en: 'A chain of three', zh: '三个节点的链' },
-      story: {
-        protocol: 'chain', nodes: 3, durationMs: 8_000, delay: { shape: 'uniform', minMs: 10, meanMs: 30 },
-        faults: [{ $: 'kill', on: { kind: 'crash', node: 'n2', atMs: 4_000, untilMs: 9_000 } }],
-        clients: [
-          { name: 'Ann', fromMs: 1_000, rounds: 16, pauseMs: 200, steps: [{ f: 'write', key: 'x' }] },
-          {
-            name: 'Ben', fromMs: 1_000, rounds: 35, pauseMs: 4,
-            steps: [{ f: 'read', key: 'x', at: 'n3' }, { $: 'atTail', off: { f: 'read', key: 'x', at: 'n2', level: 'eventual' } }],
-          },
-          { name: 'Cy', fromMs: 3_900, rounds: 8, pauseMs: 300, steps: [{ f: 'read', key: 'x', at: 'n3' }] },
-        ],
+    kind: 'simulation',
+    checks: [{ name: 'linearizable' }, { name: 'progress', fromMs: 4_200, untilMs: 8_000 }],
+    sides: [
+      {
+        title: { en: 'A chain of three', zh: '三个节点的链' },
+        story: {
+          protocol: 'chain',
+          nodes: 3,
+          durationMs: 8_000,
+          delay: { shape: 'uniform', minMs: 10, meanMs: 30 },
+          faults: [{ $: 'kill', on: { kind: 'crash', node: 'n2', atMs: 4_000, untilMs: 9_000 } }],
+          clients: [
+            { name: 'Ann', fromMs: 1_000, rounds: 16, pauseMs: 200, steps: [{ f: 'write', key: 'x' }] },
+            {
+              name: 'Ben',
+              fromMs: 1_000,
+              rounds: 35,
+              pauseMs: 4,
+              steps: [
+                { f: 'read', key: 'x', at: 'n3' },
+                { $: 'atTail', off: { f: 'read', key: 'x', at: 'n2', level: 'eventual' } },
+              ],
+            },
+            { name: 'Cy', fromMs: 3_900, rounds: 8, pauseMs: 300, steps: [{ f: 'read', key: 'x', at: 'n3' }] },
+          ],
+        },
       },
-    }],
+    ],
   },
-  holds: { says: { en: 'With reads at the tail the history is linearizable, also when the middle is killed.', zh: '在链尾读取时历史是线性一致的，中间的节点被终止也不例外。' } },
+  holds: {
+    says: {
+      en: 'With reads at the tail the history is linearizable, also when the middle is killed.',
+      zh: '在链尾读取时历史是线性一致的，中间的节点被终止也不例外。',
+    },
+  },
   breaks: {
-    without: 'atTail', settings: { atTail: false }, runsMax: 50,
+    without: 'atTail',
+    settings: { atTail: false },
+    runsMax: 50,
     says: { en: 'A read in the middle is stale.', zh: '在中间的节点读到了过时的值。' },
   },
 } satisfies Scenario

@@ -1,7 +1,12 @@
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'consistent-hashing', number: 26, chapter: 'applications', seed: 1, picture: 'ring', takesSeconds: 2,
+  id: 'consistent-hashing',
+  number: 26,
+  chapter: 'applications',
+  seed: 1,
+  picture: 'ring',
+  takesSeconds: 2,
   title: { en: 'Consistent hashing: few keys move', zh: '一致性哈希：只迁移少量的键' },
   formula: 'moved ≈ K / N',
   explanation: [
@@ -22,31 +27,91 @@ export default {
       zh: '只有哈希值分散，负载才会均衡。对 {sale}/17 这样的键，只有花括号里的标签参与哈希，好让相关的键放在一起。如果所有键都带同一个标签，它们就挤在同一个槽位里，再加多少组也没有用。',
     },
   ],
-  source: 'Karger and others, Consistent Hashing and Random Trees, 1997; DeCandia and others, Dynamo, 2007, section 4.2; Mirrokni, Thorup and Zadimoghaddam, Consistent Hashing with Bounded Loads, 2018',
+  source:
+    'Karger and others, Consistent Hashing and Random Trees, 1997; DeCandia and others, Dynamo, 2007, section 4.2; Mirrokni, Thorup and Zadimoghaddam, Consistent Hashing with Bounded Loads, 2018',
   guess: {
-    question: { en: '12 groups hold 10,000 keys, and a 13th joins. About how many keys move?', zh: '12 个组保存着 10,000 个键，现在加入第 13 个组。大约有多少个键要迁移？' },
-    options: [{ en: '800', zh: '800 个' }, { en: '5,000', zh: '5,000 个' }, { en: '9,200', zh: '9,200 个' }],
+    question: {
+      en: '12 groups hold 10,000 keys, and a 13th joins. About how many keys move?',
+      zh: '12 个组保存着 10,000 个键，现在加入第 13 个组。大约有多少个键要迁移？',
+    },
+    options: [
+      { en: '800', zh: '800 个' },
+      { en: '5,000', zh: '5,000 个' },
+      { en: '9,200', zh: '9,200 个' },
+    ],
     answer: 0,
   },
   assumptions: [
-    { kind: 'switch', id: 'spread', value: true, label: { en: 'The keys have different hashes', zh: '各个键的哈希值是分散的' }, hint: { en: 'If off: all keys carry the tag {sale}.', zh: '关闭后，所有键都带标签 {sale}。' } },
-    { kind: 'slider', id: 'groups', value: 12, min: 2, max: 12, step: 1, label: { en: 'Groups at the start', zh: '开始时的组数' } },
-    { kind: 'switch', id: 'crash', value: true, label: { en: 'A leader crashes during a move', zh: '迁移期间有一个领导者崩溃' } },
+    {
+      kind: 'switch',
+      id: 'spread',
+      value: true,
+      label: { en: 'The keys have different hashes', zh: '各个键的哈希值是分散的' },
+      hint: { en: 'If off: all keys carry the tag {sale}.', zh: '关闭后，所有键都带标签 {sale}。' },
+    },
+    {
+      kind: 'slider',
+      id: 'groups',
+      value: 12,
+      min: 2,
+      max: 12,
+      step: 1,
+      label: { en: 'Groups at the start', zh: '开始时的组数' },
+    },
+    {
+      kind: 'switch',
+      id: 'crash',
+      value: true,
+      label: { en: 'A leader crashes during a move', zh: '迁移期间有一个领导者崩溃' },
+    },
   ],
   runs: {
-    kind: 'shards', title: { en: '10,000 keys on a ring', zh: '环上的 10,000 个键' },
+    kind: 'shards',
+    title: { en: '10,000 keys on a ring', zh: '环上的 10,000 个键' },
     checks: [{ name: 'even-load', times: 1.3 }, { name: 'few-moves', times: 1.3 }, { name: 'no-read-misses' }],
     story: {
-      nodes: 5, groups: { $: 'groups' }, durationMs: 9_000,
-      // The slot of this tag stays in its group through both changes. Moving all keys would double the time to the verdict.
-      workload: { clients: 2, thinkMs: 50, mix: { filled: 1 }, filled: { keys: 10_000, prefix: { $: 'spread', on: 'user/', off: '{sale}/' } } },
-      changes: [{ kind: 'add', atMs: 2_200 }, { kind: 'remove', nth: 1, atMs: 5_600 }],
-      faults: [{ $: 'crash', on: { kind: 'crash', whom: { group: 'source', who: 'leader' }, atMs: 2_200, untilMs: 3_200, after: { step: 'send', nth: 2 } } }],
+      nodes: 5,
+      groups: { $: 'groups' },
+      durationMs: 9_000,
+      // The slot of this tag stays in its group through both changes. Moving all keys would double the time to the
+      // verdict.
+      workload: {
+        clients: 2,
+        thinkMs: 50,
+        mix: { filled: 1 },
+        filled: { keys: 10_000, prefix: { $: 'spread', on: 'user/', off: '{sale}/' } },
+      },
+      changes: [
+        { kind: 'add', atMs: 2_200 },
+        { kind: 'remove', nth: 1, atMs: 5_600 },
+      ],
+      faults: [
+        {
+          $: 'crash',
+          on: {
+            kind: 'crash',
+            whom: { group: 'source', who: 'leader' },
+            atMs: 2_200,
+            untilMs: 3_200,
+            after: { step: 'send', nth: 2 },
+          },
+        },
+      ],
     },
   },
-  holds: { says: { en: 'At most 1.3 K/N keys move, no group holds over 1.3 times the mean, and no read misses.', zh: '迁移的键不超过 1.3 K/N 个，没有哪个组超过平均值的 1.3 倍，读取无一落空。' } },
+  holds: {
+    says: {
+      en: 'At most 1.3 K/N keys move, no group holds over 1.3 times the mean, and no read misses.',
+      zh: '迁移的键不超过 1.3 K/N 个，没有哪个组超过平均值的 1.3 倍，读取无一落空。',
+    },
+  },
   breaks: {
-    without: 'spread', settings: { spread: false }, runsMax: 1,
-    says: { en: 'All keys carry one tag: one group holds everything.', zh: '所有键都带同一个标签：一个组保存了全部数据。' },
+    without: 'spread',
+    settings: { spread: false },
+    runsMax: 1,
+    says: {
+      en: 'All keys carry one tag: one group holds everything.',
+      zh: '所有键都带同一个标签：一个组保存了全部数据。',
+    },
   },
 } satisfies Scenario

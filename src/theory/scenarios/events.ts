@@ -2,7 +2,12 @@ import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'events', number: 23, chapter: 'running', seed: 1, picture: 'sheet', takesSeconds: 8,
+  id: 'events',
+  number: 23,
+  chapter: 'running',
+  seed: 1,
+  picture: 'sheet',
+  takesSeconds: 8,
   title: { en: 'Events: joined, left, failed, agreed', zh: '系统事件：加入、离开、故障、达成共识' },
   formula: 'SystemEvent = NodeJoined | NodeLeft | NodeFailed | MessageSent | ConsensusReached | ReplicationCompleted',
   explanation: [
@@ -25,31 +30,66 @@ export default {
   ],
   source: 'Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, 1978',
   guess: {
-    question: { en: 'The list of events has been empty for an hour. What does that prove?', zh: '事件列表已经空了一个小时。这能证明什么？' },
-    options: [{ en: 'That no node has failed', zh: '没有节点发生故障' }, { en: 'Nothing, unless its sources are known to work', zh: '什么也证明不了，除非确知事件来源工作正常' }],
+    question: {
+      en: 'The list of events has been empty for an hour. What does that prove?',
+      zh: '事件列表已经空了一个小时。这能证明什么？',
+    },
+    options: [
+      { en: 'That no node has failed', zh: '没有节点发生故障' },
+      { en: 'Nothing, unless its sources are known to work', zh: '什么也证明不了，除非确知事件来源工作正常' },
+    ],
     answer: 1,
   },
   assumptions: [
-    { kind: 'switch', id: 'heard', value: true, label: { en: 'Every source of events is heard', zh: '每个事件来源都能被听到' }, hint: { en: 'If off: the observer’s report of the failure is taken out of the record.', zh: '关闭后，观测者对故障的报告会从记录中拿掉。' } },
+    {
+      kind: 'switch',
+      id: 'heard',
+      value: true,
+      label: { en: 'Every source of events is heard', zh: '每个事件来源都能被听到' },
+      hint: {
+        en: 'If off: the observer’s report of the failure is taken out of the record.',
+        zh: '关闭后，观测者对故障的报告会从记录中拿掉。',
+      },
+    },
   ],
   runs: {
-    kind: 'processes', checks: [{ name: 'one-event-each' }],
-    sides: [{
-      ...RAFT_OF_THREE,
-      steps: [
-        { do: 'add' },
-        { do: 'lead', node: 'n1' },
-        { do: 'look', until: [{ is: 'whole' }] },
-        { do: 'kill', node: 'n1' },
-        { do: 'look', until: [{ is: 'silent', node: 'n1' }, { is: 'led' }], rounds: 0 },
-        { do: 'heal' },
-        { do: 'look', until: [{ is: 'whole' }], rounds: 0 },
-        { do: 'remove', node: 'new' },
-        { do: 'look', until: [{ is: 'whole' }], rounds: 0 },
-        { $: 'heard', off: { do: 'alter', path: ['events', { kind: 'node-down', nodeId: 'n1' }], text: { en: 'Mute the report that n1 has failed', zh: '屏蔽 n1 发生故障的报告' } } },
-      ],
-    }],
+    kind: 'processes',
+    checks: [{ name: 'one-event-each' }],
+    sides: [
+      {
+        ...RAFT_OF_THREE,
+        steps: [
+          { do: 'add' },
+          { do: 'lead', node: 'n1' },
+          { do: 'look', until: [{ is: 'whole' }] },
+          { do: 'kill', node: 'n1' },
+          { do: 'look', until: [{ is: 'silent', node: 'n1' }, { is: 'led' }], rounds: 0 },
+          { do: 'heal' },
+          { do: 'look', until: [{ is: 'whole' }], rounds: 0 },
+          { do: 'remove', node: 'new' },
+          { do: 'look', until: [{ is: 'whole' }], rounds: 0 },
+          {
+            $: 'heard',
+            off: {
+              do: 'alter',
+              path: ['events', { kind: 'node-down', nodeId: 'n1' }],
+              text: { en: 'Mute the report that n1 has failed', zh: '屏蔽 n1 发生故障的报告' },
+            },
+          },
+        ],
+      },
+    ],
   },
-  holds: { says: { en: 'Each change has exactly one event, and the failure is listed after its cause.', zh: '每次改动有且只有一个事件，故障排在它的原因之后。' } },
-  breaks: { without: 'heard', settings: { heard: false }, runsMax: 1, says: { en: 'A muted source is noticed.', zh: '不再报告的事件来源被察觉了。' } },
+  holds: {
+    says: {
+      en: 'Each change has exactly one event, and the failure is listed after its cause.',
+      zh: '每次改动有且只有一个事件，故障排在它的原因之后。',
+    },
+  },
+  breaks: {
+    without: 'heard',
+    settings: { heard: false },
+    runsMax: 1,
+    says: { en: 'A muted source is noticed.', zh: '不再报告的事件来源被察觉了。' },
+  },
 } satisfies Scenario

@@ -1,7 +1,12 @@
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'eventual-consistency', number: 12, chapter: 'consistency', seed: 1, picture: 'history', takesSeconds: 0.3,
+  id: 'eventual-consistency',
+  number: 12,
+  chapter: 'consistency',
+  seed: 1,
+  picture: 'history',
+  takesSeconds: 0.3,
   title: { en: 'Eventual consistency: all agree in the end', zh: '最终一致性：终究会一致' },
   formula: 'lim(t→∞) Read(nᵢ, x) = Read(nⱼ, x)',
   explanation: [
@@ -22,53 +27,123 @@ export default {
       zh: '公式里的极限藏着一个假设：每次分区总有恢复的一天。如果不恢复，两侧就永远不同。一次运行只能表明，到它结束时两侧仍然不同。',
     },
   ],
-  source: 'Terry and others, Managing Update Conflicts in Bayou, a Weakly Connected Replicated Storage System, 1995; Vogels, Eventually Consistent, 2008',
+  source:
+    'Terry and others, Managing Update Conflicts in Bayou, a Weakly Connected Replicated Storage System, 1995; Vogels, Eventually Consistent, 2008',
   guess: {
-    question: { en: 'During the cut Ann writes on one side, and later Ben on the other. What do the members hold after it heals?', zh: '分区期间 Ann 在一侧写入，之后 Ben 在另一侧写入。分区恢复后，各节点持有什么？' },
-    options: [{ en: 'Ann’s value', zh: 'Ann 的值' }, { en: 'Ben’s value', zh: 'Ben 的值' }, { en: 'Each side keeps its own', zh: '两侧各留各的' }],
+    question: {
+      en: 'During the cut Ann writes on one side, and later Ben on the other. What do the members hold after it heals?',
+      zh: '分区期间 Ann 在一侧写入，之后 Ben 在另一侧写入。分区恢复后，各节点持有什么？',
+    },
+    options: [
+      { en: 'Ann’s value', zh: 'Ann 的值' },
+      { en: 'Ben’s value', zh: 'Ben 的值' },
+      { en: 'Each side keeps its own', zh: '两侧各留各的' },
+    ],
     answer: 1,
   },
   assumptions: [
     { kind: 'switch', id: 'heals', value: true, label: { en: 'Every cut heals', zh: '每次分区都会恢复' } },
-    { kind: 'slider', id: 'cutMs', value: 10_000, min: 1_000, max: 10_000, step: 1_000, unit: 'ms', label: { en: 'Length of the cut', zh: '分区持续时间' } },
+    {
+      kind: 'slider',
+      id: 'cutMs',
+      value: 10_000,
+      min: 1_000,
+      max: 10_000,
+      step: 1_000,
+      unit: 'ms',
+      label: { en: 'Length of the cut', zh: '分区持续时间' },
+    },
   ],
   runs: {
-    kind: 'simulation', checks: [{ name: 'converged' }],
-    sides: [{
-      title: { en: 'Gossiping store', zh: 'Gossip 存储' },
-      story: {
-        protocol: 'multi-primary', nodes: 3, durationMs: 15_000,
-        faults: [{ kind: 'partition', shape: 'groups', groups: [['n1'], ['n2', 'n3']], atMs: 1_500, untilMs: { $: 'heals', on: { $: 'cutMs', plus: 1_500 }, off: 16_000 } }],
-        clients: [
-          {
-            name: 'Ann', fromMs: 1_000, level: 'eventual', pauseMs: 50,
-            steps: [{ f: 'write', key: 'x', at: 'n1' }, { f: 'write', key: 'x', at: 'n1', atMs: 2_000 }, { f: 'read', key: 'x', at: 'n1', atMs: 8_000 }, { f: 'read', key: 'x', at: 'n1', atMs: 14_000 }],
-          },
-          { name: 'Ben', fromMs: 2_300, level: 'eventual', pauseMs: 50, steps: [{ f: 'write', key: 'x', at: 'n2' }, { f: 'read', key: 'x', at: 'n2', atMs: 8_300 }, { f: 'read', key: 'x', at: 'n2', atMs: 14_200 }] },
-          { name: 'Cy', fromMs: 8_600, level: 'eventual', steps: [{ f: 'read', key: 'x', at: 'n3' }, { f: 'read', key: 'x', at: 'n3', atMs: 14_400 }] },
-        ],
+    kind: 'simulation',
+    checks: [{ name: 'converged' }],
+    sides: [
+      {
+        title: { en: 'Gossiping store', zh: 'Gossip 存储' },
+        story: {
+          protocol: 'multi-primary',
+          nodes: 3,
+          durationMs: 15_000,
+          faults: [
+            {
+              kind: 'partition',
+              shape: 'groups',
+              groups: [['n1'], ['n2', 'n3']],
+              atMs: 1_500,
+              untilMs: { $: 'heals', on: { $: 'cutMs', plus: 1_500 }, off: 16_000 },
+            },
+          ],
+          clients: [
+            {
+              name: 'Ann',
+              fromMs: 1_000,
+              level: 'eventual',
+              pauseMs: 50,
+              steps: [
+                { f: 'write', key: 'x', at: 'n1' },
+                { f: 'write', key: 'x', at: 'n1', atMs: 2_000 },
+                { f: 'read', key: 'x', at: 'n1', atMs: 8_000 },
+                { f: 'read', key: 'x', at: 'n1', atMs: 14_000 },
+              ],
+            },
+            {
+              name: 'Ben',
+              fromMs: 2_300,
+              level: 'eventual',
+              pauseMs: 50,
+              steps: [
+                { f: 'write', key: 'x', at: 'n2' },
+                { f: 'read', key: 'x', at: 'n2', atMs: 8_300 },
+                { f: 'read', key: 'x', at: 'n2', atMs: 14_200 },
+              ],
+            },
+            {
+              name: 'Cy',
+              fromMs: 8_600,
+              level: 'eventual',
+              steps: [
+                { f: 'read', key: 'x', at: 'n3' },
+                { f: 'read', key: 'x', at: 'n3', atMs: 14_400 },
+              ],
+            },
+          ],
+        },
       },
-    }],
+    ],
   },
   real: {
     checks: [{ name: 'converged' }],
-    sides: [{
-      title: { en: 'Multi-primary', zh: '多主复制' }, cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: 'last-write' } },
-      steps: [
-        { do: 'partition', groups: [['n1'], ['n2', 'n3']] },
-        { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n1', level: 'eventual' },
-        { do: 'ask', client: 'Ben', f: 'write', keys: ['x'], at: 'n2', level: 'eventual' },
-        { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n1', level: 'eventual' },
-        { $: 'heals', on: { do: 'heal' } },
-        { do: 'look', until: [{ $: 'heals', on: { is: 'level' }, off: { is: 'issue', key: 'link-failed:partition' } }], rounds: 2 },
-        { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n1', level: 'eventual' },
-        { do: 'ask', client: 'Ben', f: 'read', keys: ['x'], at: 'n2', level: 'eventual' },
-      ],
-    }],
+    sides: [
+      {
+        title: { en: 'Multi-primary', zh: '多主复制' },
+        cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: 'last-write' } },
+        steps: [
+          { do: 'partition', groups: [['n1'], ['n2', 'n3']] },
+          { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n1', level: 'eventual' },
+          { do: 'ask', client: 'Ben', f: 'write', keys: ['x'], at: 'n2', level: 'eventual' },
+          { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n1', level: 'eventual' },
+          { $: 'heals', on: { do: 'heal' } },
+          {
+            do: 'look',
+            until: [{ $: 'heals', on: { is: 'level' }, off: { is: 'issue', key: 'link-failed:partition' } }],
+            rounds: 2,
+          },
+          { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n1', level: 'eventual' },
+          { do: 'ask', client: 'Ben', f: 'read', keys: ['x'], at: 'n2', level: 'eventual' },
+        ],
+      },
+    ],
   },
-  holds: { says: { en: 'The values differ during the cut, and agree after it.', zh: '分区期间各节点的值不同，恢复之后归于一致。' } },
+  holds: {
+    says: {
+      en: 'The values differ during the cut, and agree after it.',
+      zh: '分区期间各节点的值不同，恢复之后归于一致。',
+    },
+  },
   breaks: {
-    without: 'heals', settings: { heals: false }, runsMax: 50,
+    without: 'heals',
+    settings: { heals: false },
+    runsMax: 50,
     says: { en: 'A cut that never heals: the members never agree.', zh: '分区永不恢复：各节点永远不会一致。' },
   },
 } satisfies Scenario

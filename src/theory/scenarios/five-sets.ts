@@ -2,7 +2,12 @@ import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'five-sets', number: 1, chapter: 'overview', seed: 1, picture: 'sheet', takesSeconds: 8,
+  id: 'five-sets',
+  number: 1,
+  chapter: 'overview',
+  seed: 1,
+  picture: 'sheet',
+  takesSeconds: 8,
   title: { en: 'A distributed system is five sets', zh: '分布式系统是五个集合' },
   formula: 'D = (N, C, S, P, F)',
   explanation: [
@@ -23,27 +28,65 @@ export default {
       zh: '只有每一次变化都经过监管者，它的清单才能如实描述系统。从外部冻结一个进程，监管者仍然把它列为“运行中”。只有去问节点，才能发现这个故障。',
     },
   ],
-  source: 'van Steen and Tanenbaum, Distributed Systems, 3rd edition, 2017, chapter 1; Huang and others, Gray Failure, 2017',
+  source:
+    'van Steen and Tanenbaum, Distributed Systems, 3rd edition, 2017, chapter 1; Huang and others, Gray Failure, 2017',
   guess: {
-    question: { en: 'One of three nodes is killed. How many one-way links are left in C?', zh: '三个节点中有一个被终止。C 里还剩几条单向链路？' },
-    options: [{ en: 'Two', zh: '两条' }, { en: 'Four', zh: '四条' }, { en: 'Five', zh: '五条' }],
+    question: {
+      en: 'One of three nodes is killed. How many one-way links are left in C?',
+      zh: '三个节点中有一个被终止。C 里还剩几条单向链路？',
+    },
+    options: [
+      { en: 'Two', zh: '两条' },
+      { en: 'Four', zh: '四条' },
+      { en: 'Five', zh: '五条' },
+    ],
     answer: 0,
   },
   assumptions: [
-    { kind: 'switch', id: 'known', value: true, label: { en: 'Every fault goes through the supervisor', zh: '每个故障都经由监管者设置' }, hint: { en: 'If off: n3 is frozen by a signal from outside.', zh: '关闭后，n3 被来自外部的信号冻结。' } },
+    {
+      kind: 'switch',
+      id: 'known',
+      value: true,
+      label: { en: 'Every fault goes through the supervisor', zh: '每个故障都经由监管者设置' },
+      hint: { en: 'If off: n3 is frozen by a signal from outside.', zh: '关闭后，n3 被来自外部的信号冻结。' },
+    },
   ],
   runs: {
-    kind: 'processes', checks: [{ name: 'five-sets', look: 'faults', slowFromMs: 25 }],
-    sides: [{
-      ...RAFT_OF_THREE,
-      steps: [
-        { do: 'load' },
-        { do: 'slow', from: 'n1', to: 'n2', latencyMs: 60 },
-        { do: { $: 'known', on: 'kill', off: 'freeze' }, node: 'n3' },
-        { do: 'look', name: 'faults', until: [{ is: 'silent', node: 'n3' }, { is: 'slow', from: 'n1', to: 'n2', atLeastMs: 25 }, { is: 'served' }] },
-      ],
-    }],
+    kind: 'processes',
+    checks: [{ name: 'five-sets', look: 'faults', slowFromMs: 25 }],
+    sides: [
+      {
+        ...RAFT_OF_THREE,
+        steps: [
+          { do: 'load' },
+          { do: 'slow', from: 'n1', to: 'n2', latencyMs: 60 },
+          { do: { $: 'known', on: 'kill', off: 'freeze' }, node: 'n3' },
+          {
+            do: 'look',
+            name: 'faults',
+            until: [
+              { is: 'silent', node: 'n3' },
+              { is: 'slow', from: 'n1', to: 'n2', atLeastMs: 25 },
+              { is: 'served' },
+            ],
+          },
+        ],
+      },
+    ],
   },
-  holds: { says: { en: 'What the nodes say and what the supervisor lists are the same five sets.', zh: '节点的答复和监管者的清单给出同样的五个集合。' } },
-  breaks: { without: 'known', settings: { known: false }, runsMax: 1, says: { en: 'The list misses a fault that was made behind its back, and the checker names it.', zh: '清单漏掉了背着它制造的故障，检查器把它指了出来。' } },
+  holds: {
+    says: {
+      en: 'What the nodes say and what the supervisor lists are the same five sets.',
+      zh: '节点的答复和监管者的清单给出同样的五个集合。',
+    },
+  },
+  breaks: {
+    without: 'known',
+    settings: { known: false },
+    runsMax: 1,
+    says: {
+      en: 'The list misses a fault that was made behind its back, and the checker names it.',
+      zh: '清单漏掉了背着它制造的故障，检查器把它指了出来。',
+    },
+  },
 } satisfies Scenario

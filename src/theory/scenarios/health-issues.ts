@@ -2,7 +2,12 @@ import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'health-issues', number: 25, chapter: 'running', seed: 1, picture: 'sheet', takesSeconds: 18,
+  id: 'health-issues',
+  number: 25,
+  chapter: 'running',
+  seed: 1,
+  picture: 'sheet',
+  takesSeconds: 18,
   title: { en: 'Health issues: four faults, four names', zh: '健康问题：四种故障，四个名字' },
   formula: 'HealthIssue = NodeFailed | ConnectionFailed | HighLatency | LowAvailability',
   explanation: [
@@ -25,42 +30,97 @@ export default {
   ],
   source: 'Chandra and Toueg, Unreliable Failure Detectors for Reliable Distributed Systems, 1996, sections 1 and 2',
   guess: {
-    question: { en: 'One of three nodes is killed, and four one-way links go down with it. How many alerts should there be?', zh: '三个节点中有一个被终止，四条单向连接随之断开。应该有几条告警？' },
-    options: [{ en: 'One', zh: '一条' }, { en: 'Three', zh: '三条' }, { en: 'Five', zh: '五条' }],
+    question: {
+      en: 'One of three nodes is killed, and four one-way links go down with it. How many alerts should there be?',
+      zh: '三个节点中有一个被终止，四条单向连接随之断开。应该有几条告警？',
+    },
+    options: [
+      { en: 'One', zh: '一条' },
+      { en: 'Three', zh: '三条' },
+      { en: 'Five', zh: '五条' },
+    ],
     answer: 0,
   },
   assumptions: [
-    { kind: 'switch', id: 'rulesOn', value: true, label: { en: 'No rule is muted', zh: '没有规则被关闭' }, hint: { en: 'If off: the rule for failed connections is switched off.', zh: '关闭后，连接故障的规则不再生效。' } },
+    {
+      kind: 'switch',
+      id: 'rulesOn',
+      value: true,
+      label: { en: 'No rule is muted', zh: '没有规则被关闭' },
+      hint: { en: 'If off: the rule for failed connections is switched off.', zh: '关闭后，连接故障的规则不再生效。' },
+    },
   ],
   runs: {
-    kind: 'processes', checks: [{ name: 'issues-named', withinMs: 5_000 }],
-    sides: [{
-      ...RAFT_OF_THREE,
-      steps: [
-        { do: 'rules', codes: ['node-failed', 'link-failed', 'high-latency', 'low-availability'] },
-        { $: 'rulesOn', off: { do: 'rules', codes: ['link-failed'], isOff: true } },
-        { do: 'lead', node: 'n1' },
-        { do: 'kill', node: 'n3' },
-        { do: 'look', until: [{ is: 'issue', key: 'node-failed:n3' }, { is: 'only', keys: ['node-failed:n3'] }] },
-        { do: 'heal' },
-        { do: 'look', until: [{ is: 'whole' }, { is: 'only', keys: [] }], rounds: 0 },
-        { do: 'cut', from: 'n2', to: 'n3' },
-        { do: 'look', name: 'cut', until: [{ is: 'issue', key: 'link-failed:n2<>n3' }, { is: 'only', keys: ['link-failed:n2<>n3'] }] },
-        { do: 'heal' },
-        { do: 'look', until: [{ is: 'whole' }, { is: 'only', keys: [] }], rounds: 0 },
-        { do: 'slow', from: 'n2', to: 'n3', latencyMs: 300 },
-        { do: 'look', until: [{ is: 'issue', key: 'high-latency:n2<>n3' }, { is: 'only', keys: ['high-latency:n2<>n3'] }] },
-        { do: 'heal' },
-        { do: 'add' }, { do: 'add' },
-        { do: 'rules', codes: ['low-availability'], limit: 0.9 },
-        { do: 'look', until: [{ is: 'whole' }, { is: 'only', keys: [] }], rounds: 0 },
-        { do: 'kill', node: 'n3' },
-        { do: 'look', until: [{ is: 'issue', key: 'low-availability' }, { is: 'only', keys: ['low-availability', 'node-failed:n3'] }] },
-        { do: 'heal' },
-        { do: 'look', until: [{ is: 'whole' }, { is: 'only', keys: [] }], rounds: 0 },
-      ],
-    }],
+    kind: 'processes',
+    checks: [{ name: 'issues-named', withinMs: 5_000 }],
+    sides: [
+      {
+        ...RAFT_OF_THREE,
+        steps: [
+          { do: 'rules', codes: ['node-failed', 'link-failed', 'high-latency', 'low-availability'] },
+          { $: 'rulesOn', off: { do: 'rules', codes: ['link-failed'], isOff: true } },
+          { do: 'lead', node: 'n1' },
+          { do: 'kill', node: 'n3' },
+          {
+            do: 'look',
+            until: [
+              { is: 'issue', key: 'node-failed:n3' },
+              { is: 'only', keys: ['node-failed:n3'] },
+            ],
+          },
+          { do: 'heal' },
+          { do: 'look', until: [{ is: 'whole' }, { is: 'only', keys: [] }], rounds: 0 },
+          { do: 'cut', from: 'n2', to: 'n3' },
+          {
+            do: 'look',
+            name: 'cut',
+            until: [
+              { is: 'issue', key: 'link-failed:n2<>n3' },
+              { is: 'only', keys: ['link-failed:n2<>n3'] },
+            ],
+          },
+          { do: 'heal' },
+          { do: 'look', until: [{ is: 'whole' }, { is: 'only', keys: [] }], rounds: 0 },
+          { do: 'slow', from: 'n2', to: 'n3', latencyMs: 300 },
+          {
+            do: 'look',
+            until: [
+              { is: 'issue', key: 'high-latency:n2<>n3' },
+              { is: 'only', keys: ['high-latency:n2<>n3'] },
+            ],
+          },
+          { do: 'heal' },
+          { do: 'add' },
+          { do: 'add' },
+          { do: 'rules', codes: ['low-availability'], limit: 0.9 },
+          { do: 'look', until: [{ is: 'whole' }, { is: 'only', keys: [] }], rounds: 0 },
+          { do: 'kill', node: 'n3' },
+          {
+            do: 'look',
+            until: [
+              { is: 'issue', key: 'low-availability' },
+              { is: 'only', keys: ['low-availability', 'node-failed:n3'] },
+            ],
+          },
+          { do: 'heal' },
+          { do: 'look', until: [{ is: 'whole' }, { is: 'only', keys: [] }], rounds: 0 },
+        ],
+      },
+    ],
   },
-  holds: { says: { en: 'Each fault gets its right name in time, nothing else is reported, and healing ends it.', zh: '每个故障都及时得到正确的名字，没有多余的报告，恢复之后随即消失。' } },
-  breaks: { without: 'rulesOn', settings: { rulesOn: false }, runsMax: 1, says: { en: 'A muted rule hides its fault, and the checker finds that.', zh: '被关闭的规则掩盖了故障，检查器发现了这一点。' } },
+  holds: {
+    says: {
+      en: 'Each fault gets its right name in time, nothing else is reported, and healing ends it.',
+      zh: '每个故障都及时得到正确的名字，没有多余的报告，恢复之后随即消失。',
+    },
+  },
+  breaks: {
+    without: 'rulesOn',
+    settings: { rulesOn: false },
+    runsMax: 1,
+    says: {
+      en: 'A muted rule hides its fault, and the checker finds that.',
+      zh: '被关闭的规则掩盖了故障，检查器发现了这一点。',
+    },
+  },
 } satisfies Scenario

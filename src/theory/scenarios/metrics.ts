@@ -2,9 +2,15 @@ import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'metrics', number: 24, chapter: 'running', seed: 1, picture: 'sheet', takesSeconds: 7,
+  id: 'metrics',
+  number: 24,
+  chapter: 'running',
+  seed: 1,
+  picture: 'sheet',
+  takesSeconds: 7,
   title: { en: 'Metrics: six figures, each with a source', zh: '系统指标：六个数字，各有来源' },
-  formula: 'SystemMetrics = (node_count, connection_count, message_count, consensus_latency, replication_lag, availability)',
+  formula:
+    'SystemMetrics = (node_count, connection_count, message_count, consensus_latency, replication_lag, availability)',
   explanation: [
     {
       en: 'Six figures sum up a cluster: how many nodes and connections it has, how many messages flow in a second, how long agreeing on a write takes, how far the slowest copy is behind, and which share of the nodes answers. The last is called availability here; that of CAP is another thing, a promise about every request.',
@@ -23,27 +29,72 @@ export default {
       zh: '能够重算的数字才能被检验。在显示之前改动其中一个，它就和自己的来源对不上了。',
     },
   ],
-  source: 'Beyer and others, Site Reliability Engineering, 2016, chapter 6; Chandy and Lamport, Distributed Snapshots, 1985',
+  source:
+    'Beyer and others, Site Reliability Engineering, 2016, chapter 6; Chandy and Lamport, Distributed Snapshots, 1985',
   guess: {
-    question: { en: 'A node is dead. What should be shown as the position of its log?', zh: '一个节点已经停止。它的日志位置应该显示成什么？' },
-    options: [{ en: '0', zh: '0' }, { en: 'That of the leader', zh: '领导者的位置' }, { en: 'Unknown', zh: '未知' }],
+    question: {
+      en: 'A node is dead. What should be shown as the position of its log?',
+      zh: '一个节点已经停止。它的日志位置应该显示成什么？',
+    },
+    options: [
+      { en: '0', zh: '0' },
+      { en: 'That of the leader', zh: '领导者的位置' },
+      { en: 'Unknown', zh: '未知' },
+    ],
     answer: 2,
   },
   assumptions: [
-    { kind: 'switch', id: 'derived', value: true, label: { en: 'Every figure comes from the answers', zh: '每个数字都来自节点的答复' }, hint: { en: 'If off: the availability is altered to count the dead node.', zh: '关闭后，可用性被改动，把已停止的节点也算了进去。' } },
+    {
+      kind: 'switch',
+      id: 'derived',
+      value: true,
+      label: { en: 'Every figure comes from the answers', zh: '每个数字都来自节点的答复' },
+      hint: {
+        en: 'If off: the availability is altered to count the dead node.',
+        zh: '关闭后，可用性被改动，把已停止的节点也算了进去。',
+      },
+    },
   ],
   runs: {
-    kind: 'processes', checks: [{ name: 'recomputed', look: 'figures' }],
-    sides: [{
-      ...RAFT_OF_THREE,
-      steps: [
-        { do: 'load' },
-        { do: 'kill', node: 'n3' },
-        { do: 'look', name: 'figures', until: [{ is: 'silent', node: 'n3' }, { is: 'lagging', node: 'n3' }] },
-        { $: 'derived', off: { do: 'alter', path: ['looks', { name: 'figures' }, 'derivation', 'margin', 'answering'], value: 3, text: { en: 'Alter one figure: three members answer', zh: '改动一个数字：三个节点都在应答' } } },
-      ],
-    }],
+    kind: 'processes',
+    checks: [{ name: 'recomputed', look: 'figures' }],
+    sides: [
+      {
+        ...RAFT_OF_THREE,
+        steps: [
+          { do: 'load' },
+          { do: 'kill', node: 'n3' },
+          {
+            do: 'look',
+            name: 'figures',
+            until: [
+              { is: 'silent', node: 'n3' },
+              { is: 'lagging', node: 'n3' },
+            ],
+          },
+          {
+            $: 'derived',
+            off: {
+              do: 'alter',
+              path: ['looks', { name: 'figures' }, 'derivation', 'margin', 'answering'],
+              value: 3,
+              text: { en: 'Alter one figure: three members answer', zh: '改动一个数字：三个节点都在应答' },
+            },
+          },
+        ],
+      },
+    ],
   },
-  holds: { says: { en: 'All six figures follow from the raw answers, and a dead node is unknown.', zh: '六个数字都能由原始答复重算出来，已停止的节点显示为未知。' } },
-  breaks: { without: 'derived', settings: { derived: false }, runsMax: 1, says: { en: 'One altered figure is found.', zh: '被改动的那个数字被查了出来。' } },
+  holds: {
+    says: {
+      en: 'All six figures follow from the raw answers, and a dead node is unknown.',
+      zh: '六个数字都能由原始答复重算出来，已停止的节点显示为未知。',
+    },
+  },
+  breaks: {
+    without: 'derived',
+    settings: { derived: false },
+    runsMax: 1,
+    says: { en: 'One altered figure is found.', zh: '被改动的那个数字被查了出来。' },
+  },
 } satisfies Scenario

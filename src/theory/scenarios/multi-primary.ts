@@ -1,7 +1,12 @@
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'multi-primary', number: 17, chapter: 'replication', seed: 1, picture: 'history', takesSeconds: 0.3,
+  id: 'multi-primary',
+  number: 17,
+  chapter: 'replication',
+  seed: 1,
+  picture: 'history',
+  takesSeconds: 0.3,
   title: { en: 'Several primaries: two write one key', zh: '多主复制：两人同时写一个键' },
   formula: 'ReplicationStrategy::MultiPrimary',
   explanation: [
@@ -22,48 +27,114 @@ export default {
       zh: '更简单的冲突解决办法是“最后写入者胜出”。各节点仍然会一致，只不过是一致地丢掉一个已确认的写入，而写入者永远不会得到通知。',
     },
   ],
-  source: 'DeCandia and others, Dynamo: Amazon’s Highly Available Key-value Store, 2007, section 4.4; Preguiça and others, Dotted Version Vectors, 2010',
+  source:
+    'DeCandia and others, Dynamo: Amazon’s Highly Available Key-value Store, 2007, section 4.4; Preguiça and others, Dotted Version Vectors, 2010',
   guess: {
-    question: { en: 'Ann and Ben write one key on two sides of a cut. The store keeps siblings. What does Cy read afterwards?', zh: 'Ann 和 Ben 在分区两侧写同一个键，存储保留并存版本。之后 Cy 会读到什么？' },
-    options: [{ en: 'The earlier value', zh: '较早的值' }, { en: 'The later value', zh: '较晚的值' }, { en: 'Both values', zh: '两个值都有' }],
+    question: {
+      en: 'Ann and Ben write one key on two sides of a cut. The store keeps siblings. What does Cy read afterwards?',
+      zh: 'Ann 和 Ben 在分区两侧写同一个键，存储保留并存版本。之后 Cy 会读到什么？',
+    },
+    options: [
+      { en: 'The earlier value', zh: '较早的值' },
+      { en: 'The later value', zh: '较晚的值' },
+      { en: 'Both values', zh: '两个值都有' },
+    ],
     answer: 2,
   },
   assumptions: [
-    { kind: 'switch', id: 'siblings', value: true, label: { en: 'Concurrent writes are both kept', zh: '并发的写入都会保留' }, hint: { en: 'If off: the last writer wins.', zh: '关闭后，最后写入者胜出。' } },
-    { kind: 'slider', id: 'keys', value: 3, min: 1, max: 8, step: 1, label: { en: 'Keys that both write', zh: '两人都写的键的数量' } },
+    {
+      kind: 'switch',
+      id: 'siblings',
+      value: true,
+      label: { en: 'Concurrent writes are both kept', zh: '并发的写入都会保留' },
+      hint: { en: 'If off: the last writer wins.', zh: '关闭后，最后写入者胜出。' },
+    },
+    {
+      kind: 'slider',
+      id: 'keys',
+      value: 3,
+      min: 1,
+      max: 8,
+      step: 1,
+      label: { en: 'Keys that both write', zh: '两人都写的键的数量' },
+    },
   ],
   runs: {
-    kind: 'simulation', checks: [{ name: 'nothing-lost' }],
-    sides: [{
-      title: { en: 'Multi-primary', zh: '多主复制' },
-      story: {
-        protocol: 'multi-primary', nodes: 3, durationMs: 6_000, store: { conflicts: { $: 'siblings', on: 'siblings', off: 'last-write' } },
-        faults: [{ kind: 'partition', shape: 'groups', groups: [['n1'], ['n2', 'n3']], atMs: 1_000, untilMs: 3_000 }],
-        clients: [
-          { name: 'Ann', fromMs: 1_100, rounds: { $: 'keys' }, pauseMs: 150, level: 'eventual', steps: [{ f: 'write', key: 'cart#', at: 'n1' }] },
-          { name: 'Ben', fromMs: 1_100, rounds: { $: 'keys' }, pauseMs: 150, level: 'eventual', steps: [{ f: 'write', key: 'cart#', at: 'n2' }] },
-          { name: 'Cy', fromMs: 5_000, rounds: { $: 'keys' }, pauseMs: 60, level: 'eventual', steps: [{ f: 'read', key: 'cart#', at: 'n3' }] },
-        ],
+    kind: 'simulation',
+    checks: [{ name: 'nothing-lost' }],
+    sides: [
+      {
+        title: { en: 'Multi-primary', zh: '多主复制' },
+        story: {
+          protocol: 'multi-primary',
+          nodes: 3,
+          durationMs: 6_000,
+          store: { conflicts: { $: 'siblings', on: 'siblings', off: 'last-write' } },
+          faults: [{ kind: 'partition', shape: 'groups', groups: [['n1'], ['n2', 'n3']], atMs: 1_000, untilMs: 3_000 }],
+          clients: [
+            {
+              name: 'Ann',
+              fromMs: 1_100,
+              rounds: { $: 'keys' },
+              pauseMs: 150,
+              level: 'eventual',
+              steps: [{ f: 'write', key: 'cart#', at: 'n1' }],
+            },
+            {
+              name: 'Ben',
+              fromMs: 1_100,
+              rounds: { $: 'keys' },
+              pauseMs: 150,
+              level: 'eventual',
+              steps: [{ f: 'write', key: 'cart#', at: 'n2' }],
+            },
+            {
+              name: 'Cy',
+              fromMs: 5_000,
+              rounds: { $: 'keys' },
+              pauseMs: 60,
+              level: 'eventual',
+              steps: [{ f: 'read', key: 'cart#', at: 'n3' }],
+            },
+          ],
+        },
       },
-    }],
+    ],
   },
   real: {
     checks: [{ name: 'nothing-lost' }],
-    sides: [{
-      title: { en: 'Multi-primary', zh: '多主复制' }, cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: { $: 'siblings', on: 'siblings', off: 'last-write' } } },
-      steps: [
-        { do: 'partition', groups: [['n1'], ['n2', 'n3']] },
-        { do: 'ask', client: 'Ann', f: 'write', keys: ['cart'], at: 'n1', level: 'eventual' },
-        { do: 'ask', client: 'Ben', f: 'write', keys: ['cart'], at: 'n2', level: 'eventual' },
-        { do: 'heal' },
-        { do: 'look', until: [{ is: 'level' }], rounds: 2 },
-        { do: 'ask', client: 'Cy', f: 'read', keys: ['cart'], at: 'n3', level: 'eventual' },
-      ],
-    }],
+    sides: [
+      {
+        title: { en: 'Multi-primary', zh: '多主复制' },
+        cluster: {
+          protocol: 'multi-primary',
+          nodes: 3,
+          options: { conflicts: { $: 'siblings', on: 'siblings', off: 'last-write' } },
+        },
+        steps: [
+          { do: 'partition', groups: [['n1'], ['n2', 'n3']] },
+          { do: 'ask', client: 'Ann', f: 'write', keys: ['cart'], at: 'n1', level: 'eventual' },
+          { do: 'ask', client: 'Ben', f: 'write', keys: ['cart'], at: 'n2', level: 'eventual' },
+          { do: 'heal' },
+          { do: 'look', until: [{ is: 'level' }], rounds: 2 },
+          { do: 'ask', client: 'Cy', f: 'read', keys: ['cart'], at: 'n3', level: 'eventual' },
+        ],
+      },
+    ],
   },
-  holds: { says: { en: 'Both versions stay: no acknowledged write vanishes unnoticed.', zh: '两个版本都留下：没有已确认的写入悄悄消失。' } },
+  holds: {
+    says: {
+      en: 'Both versions stay: no acknowledged write vanishes unnoticed.',
+      zh: '两个版本都留下：没有已确认的写入悄悄消失。',
+    },
+  },
   breaks: {
-    without: 'siblings', settings: { siblings: false }, runsMax: 50,
-    says: { en: 'If the last writer wins, acknowledged writes vanish, and are counted.', zh: '最后写入者胜出时，已确认的写入会消失，检查器会数出有多少。' },
+    without: 'siblings',
+    settings: { siblings: false },
+    runsMax: 50,
+    says: {
+      en: 'If the last writer wins, acknowledged writes vanish, and are counted.',
+      zh: '最后写入者胜出时，已确认的写入会消失，检查器会数出有多少。',
+    },
   },
 } satisfies Scenario

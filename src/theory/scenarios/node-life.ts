@@ -2,7 +2,12 @@ import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'node-life', number: 20, chapter: 'running', seed: 1, picture: 'sheet', takesSeconds: 8,
+  id: 'node-life',
+  number: 20,
+  chapter: 'running',
+  seed: 1,
+  picture: 'sheet',
+  takesSeconds: 8,
   title: { en: 'The life of a node', zh: '节点的生命周期与验证' },
   formula: 'NodeStatus = Active | Inactive | Failed | Recovering',
   explanation: [
@@ -23,33 +28,69 @@ export default {
       zh: '没有原因的状态只能让运维人员去猜：是崩溃了，还是同事动的手？把“终止”这一个事件从记录中拿掉，检查器就会标出那个状态。',
     },
   ],
-  source: 'Aguilera, Chen and Toueg, Failure Detection and Consensus in the Crash-Recovery Model, 2000; Ongaro, Consensus: Bridging Theory and Practice, 2014, chapter 4',
+  source:
+    'Aguilera, Chen and Toueg, Failure Detection and Consensus in the Crash-Recovery Model, 2000; Ongaro, Consensus: Bridging Theory and Practice, 2014, chapter 4',
   guess: {
-    question: { en: 'A failed node is started again. Which state comes next?', zh: '一个故障的节点被重新启动。它的下一个状态是什么？' },
-    options: [{ en: 'Active', zh: '活跃' }, { en: 'Recovering', zh: '恢复中' }, { en: 'Inactive', zh: '非活跃' }],
+    question: {
+      en: 'A failed node is started again. Which state comes next?',
+      zh: '一个故障的节点被重新启动。它的下一个状态是什么？',
+    },
+    options: [
+      { en: 'Active', zh: '活跃' },
+      { en: 'Recovering', zh: '恢复中' },
+      { en: 'Inactive', zh: '非活跃' },
+    ],
     answer: 1,
   },
   assumptions: [
-    { kind: 'switch', id: 'recorded', value: true, label: { en: 'Every cause is recorded', zh: '每个原因都被记录下来' }, hint: { en: 'If off: one event is taken out of the record.', zh: '关闭后，记录中的一个事件会被拿掉。' } },
+    {
+      kind: 'switch',
+      id: 'recorded',
+      value: true,
+      label: { en: 'Every cause is recorded', zh: '每个原因都被记录下来' },
+      hint: { en: 'If off: one event is taken out of the record.', zh: '关闭后，记录中的一个事件会被拿掉。' },
+    },
   ],
   runs: {
-    kind: 'processes', checks: [{ name: 'validated' }, { name: 'life' }],
-    sides: [{
-      ...RAFT_OF_THREE,
-      steps: [
-        { do: 'offer', flaw: 'id' }, { do: 'offer', flaw: 'address' }, { do: 'offer', flaw: 'port' },
-        { do: 'add' },
-        { do: 'look', until: [{ is: 'whole' }] },
-        { do: 'kill', node: 'new' },
-        { do: 'look', until: [{ is: 'silent', node: 'new' }], rounds: 0 },
-        { do: 'start', node: 'new' },
-        { do: 'look', until: [{ is: 'whole' }], rounds: 0 },
-        { do: 'stop', node: 'new' },
-        { do: 'look', until: [{ is: 'silent', node: 'new' }], rounds: 0 },
-        { $: 'recorded', off: { do: 'alter', path: ['events', { key: 'event.node-kill' }], text: { en: 'Take the event of the kill out of the record', zh: '把“终止”事件从记录中拿掉' } } },
-      ],
-    }],
+    kind: 'processes',
+    checks: [{ name: 'validated' }, { name: 'life' }],
+    sides: [
+      {
+        ...RAFT_OF_THREE,
+        steps: [
+          { do: 'offer', flaw: 'id' },
+          { do: 'offer', flaw: 'address' },
+          { do: 'offer', flaw: 'port' },
+          { do: 'add' },
+          { do: 'look', until: [{ is: 'whole' }] },
+          { do: 'kill', node: 'new' },
+          { do: 'look', until: [{ is: 'silent', node: 'new' }], rounds: 0 },
+          { do: 'start', node: 'new' },
+          { do: 'look', until: [{ is: 'whole' }], rounds: 0 },
+          { do: 'stop', node: 'new' },
+          { do: 'look', until: [{ is: 'silent', node: 'new' }], rounds: 0 },
+          {
+            $: 'recorded',
+            off: {
+              do: 'alter',
+              path: ['events', { key: 'event.node-kill' }],
+              text: { en: 'Take the event of the kill out of the record', zh: '把“终止”事件从记录中拿掉' },
+            },
+          },
+        ],
+      },
+    ],
   },
-  holds: { says: { en: 'Bad nodes are refused with the reason. A good one changes its state only in allowed ways, each time with a cause.', zh: '无效节点被拒绝并说明原因；有效节点的状态只按合法的方式变化，且每次都有原因。' } },
-  breaks: { without: 'recorded', settings: { recorded: false }, runsMax: 1, says: { en: 'A state without a cause is flagged.', zh: '没有原因的状态被标了出来。' } },
+  holds: {
+    says: {
+      en: 'Bad nodes are refused with the reason. A good one changes its state only in allowed ways, each time with a cause.',
+      zh: '无效节点被拒绝并说明原因；有效节点的状态只按合法的方式变化，且每次都有原因。',
+    },
+  },
+  breaks: {
+    without: 'recorded',
+    settings: { recorded: false },
+    runsMax: 1,
+    says: { en: 'A state without a cause is flagged.', zh: '没有原因的状态被标了出来。' },
+  },
 } satisfies Scenario

@@ -2,7 +2,12 @@ import { RAFT_OF_THREE } from '../processes/plan'
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'orchestration', number: 32, chapter: 'applications', seed: 1, picture: 'sheet', takesSeconds: 9,
+  id: 'orchestration',
+  number: 32,
+  chapter: 'applications',
+  seed: 1,
+  picture: 'sheet',
+  takesSeconds: 9,
   title: { en: 'Orchestration: restart all, stop nothing', zh: '服务编排：全部重启，服务不停' },
   formula: '∀t: |Active(t)| > |N| / 2',
   explanation: [
@@ -23,29 +28,56 @@ export default {
       zh: '同时重启所有节点更快也更简单。但这段时间里没有服务，Ben 只肯等不到一秒，于是得到一个错误。',
     },
   ],
-  source: 'Brewer, Lessons from Giant-Scale Services, 2001; Burns and others, Borg, Omega, and Kubernetes, 2016; Ongaro, Consensus: Bridging Theory and Practice, 2014, section 3.10',
+  source:
+    'Brewer, Lessons from Giant-Scale Services, 2001; Burns and others, Borg, Omega, and Kubernetes, 2016; Ongaro, Consensus: Bridging Theory and Practice, 2014, section 3.10',
   guess: {
-    question: { en: 'Three nodes have to be restarted. When is it the leader’s turn?', zh: '三个节点都要重启。领导者应该排在什么时候？' },
-    options: [{ en: 'First', zh: '最先' }, { en: 'Last', zh: '最后' }, { en: 'Together with one other', zh: '和另一个节点一起' }],
+    question: {
+      en: 'Three nodes have to be restarted. When is it the leader’s turn?',
+      zh: '三个节点都要重启。领导者应该排在什么时候？',
+    },
+    options: [
+      { en: 'First', zh: '最先' },
+      { en: 'Last', zh: '最后' },
+      { en: 'Together with one other', zh: '和另一个节点一起' },
+    ],
     answer: 1,
   },
   assumptions: [
-    { kind: 'switch', id: 'inTurn', value: true, label: { en: 'Members restart one at a time', zh: '节点逐个重启' }, hint: { en: 'If off: all are stopped, and then all are started.', zh: '关闭后，先全部停止，再全部启动。' } },
+    {
+      kind: 'switch',
+      id: 'inTurn',
+      value: true,
+      label: { en: 'Members restart one at a time', zh: '节点逐个重启' },
+      hint: { en: 'If off: all are stopped, and then all are started.', zh: '关闭后，先全部停止，再全部启动。' },
+    },
   ],
   runs: {
-    kind: 'processes', checks: [{ name: 'no-failed-write' }, { name: 'quorum-kept' }],
-    sides: [{
-      ...RAFT_OF_THREE,
-      steps: [
-        { do: 'write-on' },
-        { $: 'inTurn', off: { do: 'stop-all' } },
-        { do: 'raise-option' },
-        { do: 'ask', client: 'Ben', f: 'write', keys: ['y'], mayFail: { $: 'inTurn', on: false, off: true } },
-        { $: 'inTurn', off: { do: 'start-all' } },
-        { do: 'look', until: [{ is: 'whole' }], rounds: 0 },
-      ],
-    }],
+    kind: 'processes',
+    checks: [{ name: 'no-failed-write' }, { name: 'quorum-kept' }],
+    sides: [
+      {
+        ...RAFT_OF_THREE,
+        steps: [
+          { do: 'write-on' },
+          { $: 'inTurn', off: { do: 'stop-all' } },
+          { do: 'raise-option' },
+          { do: 'ask', client: 'Ben', f: 'write', keys: ['y'], mayFail: { $: 'inTurn', on: false, off: true } },
+          { $: 'inTurn', off: { do: 'start-all' } },
+          { do: 'look', until: [{ is: 'whole' }], rounds: 0 },
+        ],
+      },
+    ],
   },
-  holds: { says: { en: 'There are never fewer members than a quorum, and no write fails.', zh: '运行中的节点从不少于法定人数，没有一次写入失败。' } },
-  breaks: { without: 'inTurn', settings: { inTurn: false }, runsMax: 1, says: { en: 'All at once: writes stop.', zh: '同时重启：写入停止。' } },
+  holds: {
+    says: {
+      en: 'There are never fewer members than a quorum, and no write fails.',
+      zh: '运行中的节点从不少于法定人数，没有一次写入失败。',
+    },
+  },
+  breaks: {
+    without: 'inTurn',
+    settings: { inTurn: false },
+    runsMax: 1,
+    says: { en: 'All at once: writes stop.', zh: '同时重启：写入停止。' },
+  },
 } satisfies Scenario

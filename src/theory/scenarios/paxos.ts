@@ -1,7 +1,12 @@
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'paxos', number: 8, chapter: 'consensus', seed: 1, picture: 'epochs', takesSeconds: 0.3,
+  id: 'paxos',
+  number: 8,
+  chapter: 'consensus',
+  seed: 1,
+  picture: 'epochs',
+  takesSeconds: 0.3,
   title: { en: 'Paxos: one value for each slot', zh: 'Paxos 算法：每个槽位只有一个值' },
   formula: 'Paxos = (Proposer, Acceptor, Learner)',
   explanation: [
@@ -24,37 +29,89 @@ export default {
   ],
   source: 'Lamport, Paxos Made Simple, 2001, sections 2 and 3',
   guess: {
-    question: { en: 'A new proposer learns that an acceptor has accepted a value. What does it propose for that slot?', zh: '新的提议者得知某个接受者已经接受过一个值。它会为这个槽位提议什么？' },
-    options: [{ en: 'Its own value', zh: '自己的值' }, { en: 'The value with the highest ballot', zh: '投票编号最高的那个值' }, { en: 'Nothing', zh: '什么也不提议' }],
+    question: {
+      en: 'A new proposer learns that an acceptor has accepted a value. What does it propose for that slot?',
+      zh: '新的提议者得知某个接受者已经接受过一个值。它会为这个槽位提议什么？',
+    },
+    options: [
+      { en: 'Its own value', zh: '自己的值' },
+      { en: 'The value with the highest ballot', zh: '投票编号最高的那个值' },
+      { en: 'Nothing', zh: '什么也不提议' },
+    ],
     answer: 1,
   },
   assumptions: [
-    { kind: 'switch', id: 'honestDisk', value: true, label: { en: 'An acceptor remembers its word after a crash', zh: '接受者崩溃之后仍记得自己的承诺' }, hint: { en: 'If off: the disk of n2 says “flushed” and lies.', zh: '关闭后，n2 的磁盘谎称“已刷盘”。' } },
-    { kind: 'slider', id: 'lateMs', value: 700, min: 0, max: 1_000, step: 100, unit: 'ms', label: { en: 'Delay of promises at the start', zh: '开始时承诺消息的延迟' } },
+    {
+      kind: 'switch',
+      id: 'honestDisk',
+      value: true,
+      label: { en: 'An acceptor remembers its word after a crash', zh: '接受者崩溃之后仍记得自己的承诺' },
+      hint: { en: 'If off: the disk of n2 says “flushed” and lies.', zh: '关闭后，n2 的磁盘谎称“已刷盘”。' },
+    },
+    {
+      kind: 'slider',
+      id: 'lateMs',
+      value: 700,
+      min: 0,
+      max: 1_000,
+      step: 100,
+      unit: 'ms',
+      label: { en: 'Delay of promises at the start', zh: '开始时承诺消息的延迟' },
+    },
   ],
   runs: {
-    kind: 'simulation', checks: [{ name: 'one-value' }, { name: 'linearizable' }],
-    sides: [{
-      title: { en: 'Multi-Paxos', zh: 'Multi-Paxos' },
-      story: {
-        protocol: 'paxos', nodes: 3, durationMs: 13_000,
-        faults: [
-          { kind: 'late', messages: ['promise'], byMs: { $: 'lateMs' }, atMs: 0, untilMs: 2_500 },
-          { kind: 'partition', shape: 'isolate', node: 'n3', atMs: 5_000, untilMs: 8_000 },
-          { $: 'honestDisk', off: { kind: 'lying-disk', node: 'n2', atMs: 5_000, untilMs: 8_200 } },
-          { kind: 'crash', node: 'n2', atMs: 7_900, untilMs: 8_200 },
-          { kind: 'partition', shape: 'isolate', node: 'n1', atMs: 7_900, untilMs: 11_500 },
-        ],
-        clients: [
-          { name: 'Ann', fromMs: 4_000, steps: [{ f: 'write', key: 'x', at: 'n1' }, { f: 'write', key: 'x', at: 'n1', atMs: 6_500 }] },
-          { name: 'Ben', fromMs: 10_000, steps: [{ f: 'read', key: 'x', at: 'n3' }, { f: 'write', key: 'x', at: 'n3' }, { f: 'read', key: 'x', at: 'n1', atMs: 12_300 }] },
-        ],
+    kind: 'simulation',
+    checks: [{ name: 'one-value' }, { name: 'linearizable' }],
+    sides: [
+      {
+        title: { en: 'Multi-Paxos', zh: 'Multi-Paxos' },
+        story: {
+          protocol: 'paxos',
+          nodes: 3,
+          durationMs: 13_000,
+          faults: [
+            { kind: 'late', messages: ['promise'], byMs: { $: 'lateMs' }, atMs: 0, untilMs: 2_500 },
+            { kind: 'partition', shape: 'isolate', node: 'n3', atMs: 5_000, untilMs: 8_000 },
+            { $: 'honestDisk', off: { kind: 'lying-disk', node: 'n2', atMs: 5_000, untilMs: 8_200 } },
+            { kind: 'crash', node: 'n2', atMs: 7_900, untilMs: 8_200 },
+            { kind: 'partition', shape: 'isolate', node: 'n1', atMs: 7_900, untilMs: 11_500 },
+          ],
+          clients: [
+            {
+              name: 'Ann',
+              fromMs: 4_000,
+              steps: [
+                { f: 'write', key: 'x', at: 'n1' },
+                { f: 'write', key: 'x', at: 'n1', atMs: 6_500 },
+              ],
+            },
+            {
+              name: 'Ben',
+              fromMs: 10_000,
+              steps: [
+                { f: 'read', key: 'x', at: 'n3' },
+                { f: 'write', key: 'x', at: 'n3' },
+                { f: 'read', key: 'x', at: 'n1', atMs: 12_300 },
+              ],
+            },
+          ],
+        },
       },
-    }],
+    ],
   },
-  holds: { says: { en: 'Proposers outbid each other, and still each slot gets one value.', zh: '提议者互相抬价，每个槽位仍然只有一个值。' } },
+  holds: {
+    says: {
+      en: 'Proposers outbid each other, and still each slot gets one value.',
+      zh: '提议者互相抬价，每个槽位仍然只有一个值。',
+    },
+  },
   breaks: {
-    without: 'honestDisk', settings: { honestDisk: false }, runsMax: 50,
-    says: { en: 'An acceptor forgets its word in a crash: two values are chosen.', zh: '一个接受者崩溃后忘了自己的承诺：同一个槽位选定了两个值。' },
+    without: 'honestDisk',
+    settings: { honestDisk: false },
+    runsMax: 50,
+    says: {
+      en: 'An acceptor forgets its word in a crash: two values are chosen.',
+      zh: '一个接受者崩溃后忘了自己的承诺：同一个槽位选定了两个值。',
+    },
   },
 } satisfies Scenario

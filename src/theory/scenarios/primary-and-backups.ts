@@ -1,7 +1,12 @@
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'primary-and-backups', number: 16, chapter: 'replication', seed: 1, picture: 'topology', takesSeconds: 0.3,
+  id: 'primary-and-backups',
+  number: 16,
+  chapter: 'replication',
+  seed: 1,
+  picture: 'topology',
+  takesSeconds: 0.3,
   title: { en: 'Primary and backup: the lag is what you lose', zh: '主备复制：延迟多少，就丢多少' },
   formula: 'ReplicationStrategy::PrimaryBackup',
   explanation: [
@@ -24,31 +29,93 @@ export default {
   ],
   source: 'Budhiraja, Marzullo, Schneider and Toueg, The Primary-Backup Approach, 1993; Lin and others, PacificA, 2008',
   guess: {
-    question: { en: 'The primary waits for its backups, and is cut off from them. What happens to Ann’s next write?', zh: '主节点要等待备份节点，却与它们断开了。Ann 的下一个写入会怎样？' },
-    options: [{ en: 'It is acknowledged and then lost', zh: '先得到确认，然后丢失' }, { en: 'It waits until a backup has taken over', zh: '一直等到备份节点接替' }],
+    question: {
+      en: 'The primary waits for its backups, and is cut off from them. What happens to Ann’s next write?',
+      zh: '主节点要等待备份节点，却与它们断开了。Ann 的下一个写入会怎样？',
+    },
+    options: [
+      { en: 'It is acknowledged and then lost', zh: '先得到确认，然后丢失' },
+      { en: 'It waits until a backup has taken over', zh: '一直等到备份节点接替' },
+    ],
     answer: 1,
   },
   assumptions: [
-    { kind: 'switch', id: 'waits', value: true, label: { en: 'The primary waits for its backups', zh: '主节点等待备份节点' } },
-    { kind: 'slider', id: 'aloneMs', value: 600, min: 0, max: 1_000, step: 100, unit: 'ms', label: { en: 'How long n1 is cut off before it is lost', zh: 'n1 丢失之前被隔离的时间' } },
+    {
+      kind: 'switch',
+      id: 'waits',
+      value: true,
+      label: { en: 'The primary waits for its backups', zh: '主节点等待备份节点' },
+    },
+    {
+      kind: 'slider',
+      id: 'aloneMs',
+      value: 600,
+      min: 0,
+      max: 1_000,
+      step: 100,
+      unit: 'ms',
+      label: { en: 'How long n1 is cut off before it is lost', zh: 'n1 丢失之前被隔离的时间' },
+    },
   ],
   runs: {
-    kind: 'simulation', checks: [{ name: 'nothing-lost', node: 'n1', lookAtMs: 2_999 }],
-    sides: [{
-      title: { $: 'waits', on: { en: 'Primary-backup', zh: '主备复制' }, off: { en: 'Multi-primary, all writes at n1', zh: '多主复制，全部写入发给 n1' } },
-      story: {
-        protocol: { $: 'waits', on: 'primary-backup', off: 'multi-primary' }, nodes: 3, durationMs: 11_000,
-        faults: [{ kind: 'partition', shape: 'isolate', node: 'n1', atMs: { $: 'aloneMs', times: -1, plus: 3_000 }, untilMs: 11_000 }, { kind: 'disk-loss', node: 'n1', atMs: 3_000 }],
-        clients: [
-          { name: 'Ann', fromMs: 1_500, rounds: 20, pauseMs: 100, level: { $: 'waits', off: 'eventual' }, steps: [{ f: 'write', key: 'k#' }] },
-          { name: 'Ben', fromMs: 9_000, rounds: 20, pauseMs: 20, level: { $: 'waits', off: 'eventual' }, steps: [{ f: 'read', key: 'k#', at: 'n2' }] },
-        ],
+    kind: 'simulation',
+    checks: [{ name: 'nothing-lost', node: 'n1', lookAtMs: 2_999 }],
+    sides: [
+      {
+        title: {
+          $: 'waits',
+          on: { en: 'Primary-backup', zh: '主备复制' },
+          off: { en: 'Multi-primary, all writes at n1', zh: '多主复制，全部写入发给 n1' },
+        },
+        story: {
+          protocol: { $: 'waits', on: 'primary-backup', off: 'multi-primary' },
+          nodes: 3,
+          durationMs: 11_000,
+          faults: [
+            {
+              kind: 'partition',
+              shape: 'isolate',
+              node: 'n1',
+              atMs: { $: 'aloneMs', times: -1, plus: 3_000 },
+              untilMs: 11_000,
+            },
+            { kind: 'disk-loss', node: 'n1', atMs: 3_000 },
+          ],
+          clients: [
+            {
+              name: 'Ann',
+              fromMs: 1_500,
+              rounds: 20,
+              pauseMs: 100,
+              level: { $: 'waits', off: 'eventual' },
+              steps: [{ f: 'write', key: 'k#' }],
+            },
+            {
+              name: 'Ben',
+              fromMs: 9_000,
+              rounds: 20,
+              pauseMs: 20,
+              level: { $: 'waits', off: 'eventual' },
+              steps: [{ f: 'read', key: 'k#', at: 'n2' }],
+            },
+          ],
+        },
       },
-    }],
+    ],
   },
-  holds: { says: { en: 'The primary is lost with its disk, and no acknowledged write is.', zh: '主节点连同磁盘一起丢失，已确认的写入却一个不少。' } },
+  holds: {
+    says: {
+      en: 'The primary is lost with its disk, and no acknowledged write is.',
+      zh: '主节点连同磁盘一起丢失，已确认的写入却一个不少。',
+    },
+  },
   breaks: {
-    without: 'waits', settings: { waits: false }, runsMax: 50,
-    says: { en: 'Without waiting, the writes that the lag counted are lost.', zh: '不等待时，计入复制延迟的那些写入就会丢失。' },
+    without: 'waits',
+    settings: { waits: false },
+    runsMax: 50,
+    says: {
+      en: 'Without waiting, the writes that the lag counted are lost.',
+      zh: '不等待时，计入复制延迟的那些写入就会丢失。',
+    },
   },
 } satisfies Scenario

@@ -1,7 +1,12 @@
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'quantum', number: 37, chapter: 'trends', seed: 1, picture: 'quantum', takesSeconds: 0.1,
+  id: 'quantum',
+  number: 37,
+  chapter: 'trends',
+  seed: 1,
+  picture: 'quantum',
+  takesSeconds: 0.1,
   title: { en: 'Quantum keys, consensus, network and security', zh: '量子分布式：密钥分发、共识、网络与安全' },
   formula: '|W⟩ = (|1000⟩ + |0100⟩ + |0010⟩ + |0001⟩) / 2',
   explanation: [
@@ -26,30 +31,80 @@ export default {
       zh: '量子安全。大型量子计算机能够破解 X25519 密钥交换，今天被记录下来的流量也不例外。X25519MLKEM768 加入了目前没有已知量子攻击能破解的 ML-KEM，在普通计算机上就能运行。前三个实验按概率表抽样，这两次 TLS 握手则是真实的。',
     },
   ],
-  source: 'Bennett and Brassard, Quantum Cryptography: Public Key Distribution and Coin Tossing, 1984; Shor and Preskill, Simple Proof of Security of the BB84 Quantum Key Distribution Protocol, 2000; '
-    + 'D’Hondt and Panangaden, The Computational Power of the W and GHZ States, 2006; Bennett and others, Teleporting an Unknown Quantum State via Dual Classical and Einstein-Podolsky-Rosen Channels, 1993; '
-    + 'Massar and Popescu, Optimal Extraction of Information from Finite Quantum Ensembles, 1995; NIST, FIPS 203, 2024',
+  source:
+    'Bennett and Brassard, Quantum Cryptography: Public Key Distribution and Coin Tossing, 1984; Shor and Preskill, Simple Proof of Security of the BB84 Quantum Key Distribution Protocol, 2000; ' +
+    'D’Hondt and Panangaden, The Computational Power of the W and GHZ States, 2006; Bennett and others, Teleporting an Unknown Quantum State via Dual Classical and Einstein-Podolsky-Rosen Channels, 1993; ' +
+    'Massar and Popescu, Optimal Extraction of Information from Finite Quantum Ensembles, 1995; NIST, FIPS 203, 2024',
   guess: {
-    question: { en: 'Nobody listens. Bob guesses the basis of each photon. Of the bits where he guessed right, how many are wrong?', zh: '没有人窃听。Bob 随机猜测每个光子的基。在他猜对基的那些比特中，有多少是错的？' },
-    options: [{ en: 'None', zh: '一个也没有' }, { en: 'A quarter', zh: '四分之一' }, { en: 'Half', zh: '一半' }],
+    question: {
+      en: 'Nobody listens. Bob guesses the basis of each photon. Of the bits where he guessed right, how many are wrong?',
+      zh: '没有人窃听。Bob 随机猜测每个光子的基。在他猜对基的那些比特中，有多少是错的？',
+    },
+    options: [
+      { en: 'None', zh: '一个也没有' },
+      { en: 'A quarter', zh: '四分之一' },
+      { en: 'Half', zh: '一半' },
+    ],
     answer: 0,
   },
   assumptions: [
-    { kind: 'slider', id: 'intercepted', value: 0, min: 0, max: 100, step: 5, unit: '%', label: { en: 'Photons that Eve measures', zh: 'Eve 测量的光子比例' } },
-    { kind: 'switch', id: 'entangled', value: true, label: { en: 'The qubits of the members are entangled', zh: '各节点的量子比特处于纠缠态' }, hint: { en: 'If off: each measures 1 by itself, with a chance of 1/4.', zh: '关闭后，每个节点各自以 1/4 的概率测得 1。' } },
-    { kind: 'slider', id: 'noise', value: 0, min: 0, max: 100, step: 5, unit: '%', label: { en: 'Qubits that the relay turns into noise', zh: '被中继变成噪声的量子比特比例' } },
+    {
+      kind: 'slider',
+      id: 'intercepted',
+      value: 0,
+      min: 0,
+      max: 100,
+      step: 5,
+      unit: '%',
+      label: { en: 'Photons that Eve measures', zh: 'Eve 测量的光子比例' },
+    },
+    {
+      kind: 'switch',
+      id: 'entangled',
+      value: true,
+      label: { en: 'The qubits of the members are entangled', zh: '各节点的量子比特处于纠缠态' },
+      hint: {
+        en: 'If off: each measures 1 by itself, with a chance of 1/4.',
+        zh: '关闭后，每个节点各自以 1/4 的概率测得 1。',
+      },
+    },
+    {
+      kind: 'slider',
+      id: 'noise',
+      value: 0,
+      min: 0,
+      max: 100,
+      step: 5,
+      unit: '%',
+      label: { en: 'Qubits that the relay turns into noise', zh: '被中继变成噪声的量子比特比例' },
+    },
   ],
   runs: {
-    kind: 'quantum', title: { en: 'Three experiments, and a real connection', zh: '三个实验和一条真实连接' },
+    kind: 'quantum',
+    title: { en: 'Three experiments, and a real connection', zh: '三个实验和一条真实连接' },
     setup: {
-      photons: 2_000, interceptedShare: { $: 'intercepted', times: 0.01 },
-      elections: 1_000, state: { $: 'entangled', on: 'entangled', off: 'separate' },
-      qubits: 2_000, noiseShare: { $: 'noise', times: 0.01 },
+      photons: 2_000,
+      interceptedShare: { $: 'intercepted', times: 0.01 },
+      elections: 1_000,
+      state: { $: 'entangled', on: 'entangled', off: 'separate' },
+      qubits: 2_000,
+      noiseShare: { $: 'noise', times: 0.01 },
     },
   },
-  holds: { says: { en: 'Both keys are equal, each election has one leader, and each qubit arrives as it was.', zh: '双方的密钥相同，每次选举恰有一个领导者，每个量子比特都原样到达。' } },
+  holds: {
+    says: {
+      en: 'Both keys are equal, each election has one leader, and each qubit arrives as it was.',
+      zh: '双方的密钥相同，每次选举恰有一个领导者，每个量子比特都原样到达。',
+    },
+  },
   breaks: {
-    without: 'intercepted', called: { en: 'Nobody measures the photons on their way', zh: '途中没有人测量光子' }, settings: { intercepted: 100 }, runsMax: 3,
-    says: { en: 'Eve measures every photon: a quarter of the bits are wrong, and the key is thrown away.', zh: 'Eve 测量每个光子：四分之一的比特出错，密钥被丢弃。' },
+    without: 'intercepted',
+    called: { en: 'Nobody measures the photons on their way', zh: '途中没有人测量光子' },
+    settings: { intercepted: 100 },
+    runsMax: 3,
+    says: {
+      en: 'Eve measures every photon: a quarter of the bits are wrong, and the key is thrown away.',
+      zh: 'Eve 测量每个光子：四分之一的比特出错，密钥被丢弃。',
+    },
   },
 } satisfies Scenario

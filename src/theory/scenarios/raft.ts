@@ -1,7 +1,12 @@
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'raft', number: 9, chapter: 'consensus', seed: 1, picture: 'logs', takesSeconds: 0.3,
+  id: 'raft',
+  number: 9,
+  chapter: 'consensus',
+  seed: 1,
+  picture: 'logs',
+  takesSeconds: 0.3,
   title: { en: 'Raft: one leader for each term', zh: 'Raft 算法：每个任期只有一个领导者' },
   formula: 'Raft = (Leader, Follower, Candidate)',
   explanation: [
@@ -22,38 +27,104 @@ export default {
       zh: '以上这些都不依赖时钟是否准确，租约却依赖：在其他节点承诺不投票的那段时间里，领导者独自答复读取。如果它的时钟比别人慢得多，新的领导者已经上任，它却还相信租约有效。',
     },
   ],
-  source: 'Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, 2014, figure 3 and section 5; Ongaro, Consensus: Bridging Theory and Practice, 2014, section 6.4.1',
+  source:
+    'Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, 2014, figure 3 and section 5; Ongaro, Consensus: Bridging Theory and Practice, 2014, section 6.4.1',
   guess: {
-    question: { en: 'A leader is cut off and appends an entry. The others elect a new leader. What becomes of the entry?', zh: '领导者被隔离后追加了一个条目，其他节点选出了新领导者。这个条目会怎样？' },
-    options: [{ en: 'It is committed later', zh: '以后会被提交' }, { en: 'It is replaced', zh: '会被覆盖' }, { en: 'Both logs keep their own', zh: '两份日志各留各的' }],
+    question: {
+      en: 'A leader is cut off and appends an entry. The others elect a new leader. What becomes of the entry?',
+      zh: '领导者被隔离后追加了一个条目，其他节点选出了新领导者。这个条目会怎样？',
+    },
+    options: [
+      { en: 'It is committed later', zh: '以后会被提交' },
+      { en: 'It is replaced', zh: '会被覆盖' },
+      { en: 'Both logs keep their own', zh: '两份日志各留各的' },
+    ],
     answer: 1,
   },
   assumptions: [
-    { kind: 'slider', id: 'clock', value: 100, min: 10, max: 100, step: 5, unit: '%', label: { en: 'Speed of the old leader’s clock', zh: '旧领导者时钟的速度' }, hint: { en: 'The lease allows for 10 % of drift.', zh: '租约容许 10% 的时钟漂移。' } },
-    { kind: 'switch', id: 'lease', value: true, label: { en: 'Reads rest on a lease', zh: '读取依靠租约' }, hint: { en: 'If off: the leader asks a majority for each read.', zh: '关闭后，领导者每次读取都询问多数派。' } },
+    {
+      kind: 'slider',
+      id: 'clock',
+      value: 100,
+      min: 10,
+      max: 100,
+      step: 5,
+      unit: '%',
+      label: { en: 'Speed of the old leader’s clock', zh: '旧领导者时钟的速度' },
+      hint: { en: 'The lease allows for 10 % of drift.', zh: '租约容许 10% 的时钟漂移。' },
+    },
+    {
+      kind: 'switch',
+      id: 'lease',
+      value: true,
+      label: { en: 'Reads rest on a lease', zh: '读取依靠租约' },
+      hint: { en: 'If off: the leader asks a majority for each read.', zh: '关闭后，领导者每次读取都询问多数派。' },
+    },
   ],
   runs: {
-    kind: 'simulation', checks: [{ name: 'one-leader' }, { name: 'logs-match' }, { name: 'one-lease' }],
-    sides: [{
-      title: { en: 'Raft', zh: 'Raft' },
-      story: {
-        protocol: 'raft', nodes: 3, durationMs: 9_000, patienceMs: 1_000, readMode: { $: 'lease', on: 'lease', off: 'index' },
-        faults: [
-          { kind: 'late', messages: ['vote-request'], byMs: 300, atMs: 0, untilMs: 1_500 },
-          { kind: 'clock-drift', node: 'leader', rate: { $: 'clock', times: 0.01 }, atMs: 4_000, untilMs: 7_000 },
-          { kind: 'partition', shape: 'isolate', node: 'leader', atMs: 4_000, untilMs: 7_000 },
-        ],
-        clients: [
-          { name: 'Ann', fromMs: 3_000, steps: [{ f: 'write', key: 'x', at: 'n1' }, { f: 'write', key: 'x', at: 'n1', atMs: 4_050 }, { f: 'read', key: 'x', at: 'n1', atMs: 8_000 }] },
-          { name: 'Ben', fromMs: 3_200, steps: [{ f: 'write', key: 'x', at: 'n2' }, { f: 'write', key: 'x', at: 'n2', atMs: 4_100 }, { f: 'read', key: 'x', at: 'n2', atMs: 8_000 }] },
-          { name: 'Cy', fromMs: 3_400, steps: [{ f: 'write', key: 'x', at: 'n3' }, { f: 'write', key: 'x', at: 'n3', atMs: 4_150 }, { f: 'read', key: 'x', at: 'n3', atMs: 8_000 }] },
-        ],
+    kind: 'simulation',
+    checks: [{ name: 'one-leader' }, { name: 'logs-match' }, { name: 'one-lease' }],
+    sides: [
+      {
+        title: { en: 'Raft', zh: 'Raft' },
+        story: {
+          protocol: 'raft',
+          nodes: 3,
+          durationMs: 9_000,
+          patienceMs: 1_000,
+          readMode: { $: 'lease', on: 'lease', off: 'index' },
+          faults: [
+            { kind: 'late', messages: ['vote-request'], byMs: 300, atMs: 0, untilMs: 1_500 },
+            { kind: 'clock-drift', node: 'leader', rate: { $: 'clock', times: 0.01 }, atMs: 4_000, untilMs: 7_000 },
+            { kind: 'partition', shape: 'isolate', node: 'leader', atMs: 4_000, untilMs: 7_000 },
+          ],
+          clients: [
+            {
+              name: 'Ann',
+              fromMs: 3_000,
+              steps: [
+                { f: 'write', key: 'x', at: 'n1' },
+                { f: 'write', key: 'x', at: 'n1', atMs: 4_050 },
+                { f: 'read', key: 'x', at: 'n1', atMs: 8_000 },
+              ],
+            },
+            {
+              name: 'Ben',
+              fromMs: 3_200,
+              steps: [
+                { f: 'write', key: 'x', at: 'n2' },
+                { f: 'write', key: 'x', at: 'n2', atMs: 4_100 },
+                { f: 'read', key: 'x', at: 'n2', atMs: 8_000 },
+              ],
+            },
+            {
+              name: 'Cy',
+              fromMs: 3_400,
+              steps: [
+                { f: 'write', key: 'x', at: 'n3' },
+                { f: 'write', key: 'x', at: 'n3', atMs: 4_150 },
+                { f: 'read', key: 'x', at: 'n3', atMs: 8_000 },
+              ],
+            },
+          ],
+        },
       },
-    }],
+    ],
   },
-  holds: { says: { en: 'Through a slow election and a repaired log, no term has two leaders and no committed entry is lost.', zh: '经历缓慢的选举和日志修复，同一任期从没有两个领导者，已提交的条目也从不丢失。' } },
+  holds: {
+    says: {
+      en: 'Through a slow election and a repaired log, no term has two leaders and no committed entry is lost.',
+      zh: '经历缓慢的选举和日志修复，同一任期从没有两个领导者，已提交的条目也从不丢失。',
+    },
+  },
   breaks: {
-    without: 'clock', settings: { clock: 20 }, runsMax: 50, called: { en: 'Clocks drift no more than the lease allows for', zh: '时钟漂移不超过租约容许的范围' },
-    says: { en: 'A leader with a slow clock trusts its lease too long: two lead at once.', zh: '时钟慢的领导者把租约信得太久：同时有两个领导者。' },
+    without: 'clock',
+    settings: { clock: 20 },
+    runsMax: 50,
+    called: { en: 'Clocks drift no more than the lease allows for', zh: '时钟漂移不超过租约容许的范围' },
+    says: {
+      en: 'A leader with a slow clock trusts its lease too long: two lead at once.',
+      zh: '时钟慢的领导者把租约信得太久：同时有两个领导者。',
+    },
   },
 } satisfies Scenario

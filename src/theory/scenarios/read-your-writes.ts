@@ -1,7 +1,12 @@
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'read-your-writes', number: 14, chapter: 'consistency', seed: 1, picture: 'history', takesSeconds: 0.2,
+  id: 'read-your-writes',
+  number: 14,
+  chapter: 'consistency',
+  seed: 1,
+  picture: 'history',
+  takesSeconds: 0.2,
   title: { en: 'Read your writes', zh: '读己之写' },
   formula: 'ConsistencyLevel::ReadYourWrites',
   explanation: [
@@ -20,42 +25,118 @@ export default {
   ],
   source: 'Terry and others, Session Guarantees for Weakly Consistent Replicated Data, 1994, sections 3 to 5',
   guess: {
-    question: { en: 'Ann sends her token to a replica that lacks her write. What does it do?', zh: 'Ann 把令牌发给一个还没有她那次写入的副本。副本会怎么做？' },
-    options: [{ en: 'It answers with the old value', zh: '用旧值答复' }, { en: 'It waits for the write', zh: '等那次写入到达' }, { en: 'It asks a leader', zh: '去问领导者' }],
+    question: {
+      en: 'Ann sends her token to a replica that lacks her write. What does it do?',
+      zh: 'Ann 把令牌发给一个还没有她那次写入的副本。副本会怎么做？',
+    },
+    options: [
+      { en: 'It answers with the old value', zh: '用旧值答复' },
+      { en: 'It waits for the write', zh: '等那次写入到达' },
+      { en: 'It asks a leader', zh: '去问领导者' },
+    ],
     answer: 1,
   },
   assumptions: [
-    { kind: 'switch', id: 'session', value: true, label: { en: 'Ann sends the token of her session', zh: 'Ann 带上自己的会话令牌' } },
-    { kind: 'slider', id: 'lagMs', value: 200, min: 0, max: 500, step: 50, unit: 'ms', label: { en: 'Lag between replicas', zh: '副本之间的复制延迟' } },
+    {
+      kind: 'switch',
+      id: 'session',
+      value: true,
+      label: { en: 'Ann sends the token of her session', zh: 'Ann 带上自己的会话令牌' },
+    },
+    {
+      kind: 'slider',
+      id: 'lagMs',
+      value: 200,
+      min: 0,
+      max: 500,
+      step: 50,
+      unit: 'ms',
+      label: { en: 'Lag between replicas', zh: '副本之间的复制延迟' },
+    },
   ],
   runs: {
-    kind: 'simulation', checks: [{ name: 'read-your-writes' }],
-    sides: [{
-      title: { en: 'Multi-primary', zh: '多主复制' },
-      story: {
-        protocol: 'multi-primary', nodes: 3, durationMs: 5_000,
-        faults: [{ kind: 'late', byMs: { $: 'lagMs' }, atMs: 500, untilMs: 5_000 }],
-        clients: [{
-          name: 'Ann', fromMs: 1_000, rounds: 2, pauseMs: 60, level: 'read-your-writes', hasSession: { $: 'session' },
-          steps: [{ f: 'write', key: 'x', at: 'n1' }, { f: 'read', key: 'x', at: 'n2' }, { f: 'write', key: 'x', at: 'n2' }, { f: 'read', key: 'x', at: 'n3' }],
-        }],
+    kind: 'simulation',
+    checks: [{ name: 'read-your-writes' }],
+    sides: [
+      {
+        title: { en: 'Multi-primary', zh: '多主复制' },
+        story: {
+          protocol: 'multi-primary',
+          nodes: 3,
+          durationMs: 5_000,
+          faults: [{ kind: 'late', byMs: { $: 'lagMs' }, atMs: 500, untilMs: 5_000 }],
+          clients: [
+            {
+              name: 'Ann',
+              fromMs: 1_000,
+              rounds: 2,
+              pauseMs: 60,
+              level: 'read-your-writes',
+              hasSession: { $: 'session' },
+              steps: [
+                { f: 'write', key: 'x', at: 'n1' },
+                { f: 'read', key: 'x', at: 'n2' },
+                { f: 'write', key: 'x', at: 'n2' },
+                { f: 'read', key: 'x', at: 'n3' },
+              ],
+            },
+          ],
+        },
       },
-    }],
+    ],
   },
   real: {
     checks: [{ name: 'read-your-writes' }],
-    sides: [{
-      title: { en: 'Multi-primary', zh: '多主复制' }, cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: 'last-write' } },
-      steps: [
-        { do: 'partition', groups: [['n1'], ['n2', 'n3']] },
-        { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n1', level: 'read-your-writes' },
-        { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n2', level: 'read-your-writes', hasSession: { $: 'session' }, mayFail: { $: 'session' } },
-        { do: 'heal' },
-        { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n2', level: 'read-your-writes', hasSession: { $: 'session' } },
-        { do: 'ask', client: 'Ann', f: 'read', keys: ['x'], at: 'n3', level: 'read-your-writes', hasSession: { $: 'session' } },
-      ],
-    }],
+    sides: [
+      {
+        title: { en: 'Multi-primary', zh: '多主复制' },
+        cluster: { protocol: 'multi-primary', nodes: 3, options: { conflicts: 'last-write' } },
+        steps: [
+          { do: 'partition', groups: [['n1'], ['n2', 'n3']] },
+          { do: 'ask', client: 'Ann', f: 'write', keys: ['x'], at: 'n1', level: 'read-your-writes' },
+          {
+            do: 'ask',
+            client: 'Ann',
+            f: 'read',
+            keys: ['x'],
+            at: 'n2',
+            level: 'read-your-writes',
+            hasSession: { $: 'session' },
+            mayFail: { $: 'session' },
+          },
+          { do: 'heal' },
+          {
+            do: 'ask',
+            client: 'Ann',
+            f: 'read',
+            keys: ['x'],
+            at: 'n2',
+            level: 'read-your-writes',
+            hasSession: { $: 'session' },
+          },
+          {
+            do: 'ask',
+            client: 'Ann',
+            f: 'read',
+            keys: ['x'],
+            at: 'n3',
+            level: 'read-your-writes',
+            hasSession: { $: 'session' },
+          },
+        ],
+      },
+    ],
   },
-  holds: { says: { en: 'At every replica Ann finds her own write, or waits for it.', zh: '无论在哪个副本，Ann 要么读到自己的写入，要么等它到达。' } },
-  breaks: { without: 'session', settings: { session: false }, runsMax: 20, says: { en: 'Without the token, her write seems to be gone.', zh: '没有令牌，她的写入看上去消失了。' } },
+  holds: {
+    says: {
+      en: 'At every replica Ann finds her own write, or waits for it.',
+      zh: '无论在哪个副本，Ann 要么读到自己的写入，要么等它到达。',
+    },
+  },
+  breaks: {
+    without: 'session',
+    settings: { session: false },
+    runsMax: 20,
+    says: { en: 'Without the token, her write seems to be gone.', zh: '没有令牌，她的写入看上去消失了。' },
+  },
 } satisfies Scenario

@@ -1,7 +1,12 @@
 import type { Scenario } from '../scenario'
 
 export default {
-  id: 'synchronous', number: 3, chapter: 'models', seed: 1, picture: 'delays', takesSeconds: 0.3,
+  id: 'synchronous',
+  number: 3,
+  chapter: 'models',
+  seed: 1,
+  picture: 'delays',
+  takesSeconds: 0.3,
   title: { en: 'The synchronous model: delays have a limit', zh: '同步模型：延迟有上界' },
   formula: 'T_sync = (T_send, T_receive, T_compute)',
   explanation: [
@@ -22,32 +27,87 @@ export default {
       zh: '去掉这个上界。大多数消息和原来一样快，少数却慢得多。同样的超时就会把存活的节点判为崩溃。把超时调长只能让误判变少，永远无法杜绝。',
     },
   ],
-  source: 'Dwork, Lynch and Stockmeyer, Consensus in the Presence of Partial Synchrony, 1988, section 1; Chandra and Toueg, Unreliable Failure Detectors for Reliable Distributed Systems, 1996',
+  source:
+    'Dwork, Lynch and Stockmeyer, Consensus in the Presence of Partial Synchrony, 1988, section 1; Chandra and Toueg, Unreliable Failure Detectors for Reliable Distributed Systems, 1996',
   guess: {
-    question: { en: 'n3 sends a heartbeat every 100 ms, and each arrives within 200 ms. n1 has heard none for 400 ms. What does n1 know?', zh: 'n3 每 100 毫秒发一次心跳，每次都在 200 毫秒内送达。n1 已经 400 毫秒没有收到了。n1 能知道什么？' },
-    options: [{ en: 'n3 has crashed', zh: 'n3 已经崩溃' }, { en: 'n3 is crashed or slow', zh: 'n3 或是崩溃，或是很慢' }, { en: 'Nothing', zh: '什么也不知道' }],
+    question: {
+      en: 'n3 sends a heartbeat every 100 ms, and each arrives within 200 ms. n1 has heard none for 400 ms. What does n1 know?',
+      zh: 'n3 每 100 毫秒发一次心跳，每次都在 200 毫秒内送达。n1 已经 400 毫秒没有收到了。n1 能知道什么？',
+    },
+    options: [
+      { en: 'n3 has crashed', zh: 'n3 已经崩溃' },
+      { en: 'n3 is crashed or slow', zh: 'n3 或是崩溃，或是很慢' },
+      { en: 'Nothing', zh: '什么也不知道' },
+    ],
     answer: 0,
   },
   assumptions: [
-    { kind: 'switch', id: 'bounded', value: true, label: { en: 'No message takes longer than Δ', zh: '任何消息都不超过 Δ' } },
-    { kind: 'slider', id: 'deltaMs', value: 200, min: 100, max: 400, step: 50, unit: 'ms', label: { en: 'The bound Δ', zh: '上界 Δ' } },
-    { kind: 'slider', id: 'timeoutMs', value: 400, min: 150, max: 1_500, step: 50, unit: 'ms', label: { en: 'Time-out', zh: '超时时间' } },
+    {
+      kind: 'switch',
+      id: 'bounded',
+      value: true,
+      label: { en: 'No message takes longer than Δ', zh: '任何消息都不超过 Δ' },
+    },
+    {
+      kind: 'slider',
+      id: 'deltaMs',
+      value: 200,
+      min: 100,
+      max: 400,
+      step: 50,
+      unit: 'ms',
+      label: { en: 'The bound Δ', zh: '上界 Δ' },
+    },
+    {
+      kind: 'slider',
+      id: 'timeoutMs',
+      value: 400,
+      min: 150,
+      max: 1_500,
+      step: 50,
+      unit: 'ms',
+      label: { en: 'Time-out', zh: '超时时间' },
+    },
   ],
   runs: {
-    kind: 'simulation', checks: [{ name: 'suspects-only-the-dead', timeoutMs: { $: 'timeoutMs' } }, { name: 'within-delta', deltaMs: { $: 'deltaMs' } }],
-    sides: [{
-      title: { en: 'Three members send heartbeats', zh: '三个节点互发心跳' },
-      story: {
-        protocol: 'multi-primary', nodes: 3, durationMs: 10_000, clients: [], timing: { tickMs: 25, electionTicks: 8, heartbeatTicks: 4 },
-        delay: { shape: 'heavy-tail', minMs: 20, meanMs: 90 },
-        synchrony: { $: 'bounded', on: { kind: 'synchronous', deltaMs: { $: 'deltaMs' } }, off: { kind: 'asynchronous' } },
-        faults: [{ kind: 'crash', node: 'n3', atMs: 8_000, untilMs: 11_000 }],
+    kind: 'simulation',
+    checks: [
+      { name: 'suspects-only-the-dead', timeoutMs: { $: 'timeoutMs' } },
+      { name: 'within-delta', deltaMs: { $: 'deltaMs' } },
+    ],
+    sides: [
+      {
+        title: { en: 'Three members send heartbeats', zh: '三个节点互发心跳' },
+        story: {
+          protocol: 'multi-primary',
+          nodes: 3,
+          durationMs: 10_000,
+          clients: [],
+          timing: { tickMs: 25, electionTicks: 8, heartbeatTicks: 4 },
+          delay: { shape: 'heavy-tail', minMs: 20, meanMs: 90 },
+          synchrony: {
+            $: 'bounded',
+            on: { kind: 'synchronous', deltaMs: { $: 'deltaMs' } },
+            off: { kind: 'asynchronous' },
+          },
+          faults: [{ kind: 'crash', node: 'n3', atMs: 8_000, untilMs: 11_000 }],
+        },
       },
-    }],
+    ],
   },
-  holds: { says: { en: 'A time-out of 2Δ finds the crashed member, and never suspects a living one.', zh: '2Δ 的超时能发现崩溃的节点，而且从不误判存活的节点。' } },
+  holds: {
+    says: {
+      en: 'A time-out of 2Δ finds the crashed member, and never suspects a living one.',
+      zh: '2Δ 的超时能发现崩溃的节点，而且从不误判存活的节点。',
+    },
+  },
   breaks: {
-    without: 'bounded', settings: { bounded: false }, runsMax: 50,
-    says: { en: 'Without the bound, the same time-out suspects a living member.', zh: '没有上界，同样的超时会误判存活的节点。' },
+    without: 'bounded',
+    settings: { bounded: false },
+    runsMax: 50,
+    says: {
+      en: 'Without the bound, the same time-out suspects a living member.',
+      zh: '没有上界，同样的超时会误判存活的节点。',
+    },
   },
 } satisfies Scenario

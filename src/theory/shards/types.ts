@@ -4,14 +4,26 @@ import type { ShardGroup, TransactionInDoubt } from '../../core/observe'
 import type { ScriptAnswer, ShardFigures, ShardOverrides, Violation } from '../../sim'
 import type { Text } from '../text'
 
-/** A request of a client. `is` says what the checkers expect of it: `first` writes the state at the start, `last` reads it at the end, `between` reads while others write. */
+/**
+ * A request of a client. `is` says what the checkers expect of it: `first` writes the state at the start, `last` reads
+ * it at the end, `between` reads while others write.
+ */
 export interface ShardRequest {
   readonly label: Text
   readonly is?: 'first' | 'last' | 'between'
   readonly atMs: number
   readonly after?: NonNullable<ShardOverrides['changes']>[number]['after']
   /** `body` is the JSON that `quorate data transact` or `saga` takes. */
-  readonly asks: { readonly kind: 'transact' | 'saga'; readonly body: { readonly read?: readonly string[]; readonly write?: readonly object[]; readonly steps?: readonly object[] } } | { readonly kind: 'count'; readonly key: string }
+  readonly asks:
+    | {
+        readonly kind: 'transact' | 'saga'
+        readonly body: {
+          readonly read?: readonly string[]
+          readonly write?: readonly object[]
+          readonly steps?: readonly object[]
+        }
+      }
+    | { readonly kind: 'count'; readonly key: string }
 }
 
 export type ShardStory = ShardOverrides & { readonly requests?: readonly ShardRequest[] }
@@ -71,13 +83,20 @@ export interface ShardFilm {
   /** No fault begins after this time. The film goes on while a move does. */
   readonly faultsUntilMs: number
   readonly frames: readonly ShardFrame[]
-  readonly steps: readonly { readonly atMs: number; readonly text: Text; readonly is: 'fault' | 'transaction' | 'outcome' | 'do' | 'undo' | 'other'; readonly keys: readonly string[] }[]
+  readonly steps: readonly {
+    readonly atMs: number
+    readonly text: Text
+    readonly is: 'fault' | 'transaction' | 'outcome' | 'do' | 'undo' | 'other'
+    readonly keys: readonly string[]
+  }[]
   readonly locks: readonly Lock[]
   /** The faults that were aimed at a majority of a group. */
   readonly outages: readonly (GroupSpan & { readonly kind: 'down' | 'cut' })[]
   readonly requests: readonly (ScriptAnswer & Pick<ShardRequest, 'label' | 'is'> & { readonly answer: Text })[]
   readonly resizes: readonly Resize[]
-  /** The frames in which all keys were written and none was under way: before each change of the table, and at the end. */
+  /**
+   * The frames in which all keys were written and none was under way: before each change of the table, and at the end.
+   */
   readonly rests: readonly Pick<ShardFrame, 'atMs' | 'groups'>[]
   readonly transactions: ShardFigures['transactions']
   /** The requests of the drawn clients that were answered. */

@@ -34,13 +34,22 @@ export async function launchDesktop(options: DesktopOptions = {}): Promise<Deskt
     cwd: root,
     // Playwright switches it off by default; root has none.
     chromiumSandbox: !isRoot,
-    args: [root, ...WITHOUT_GPU, '--data', dataDirectory, ...(options.firstCluster === true ? [] : ['--no-sandbox-cluster']), ...(options.arguments ?? [])],
+    args: [
+      root,
+      ...WITHOUT_GPU,
+      '--data',
+      dataDirectory,
+      ...(options.firstCluster === true ? [] : ['--no-sandbox-cluster']),
+      ...(options.arguments ?? []),
+    ],
     env: { ...withoutUndefined(process.env), ...options.environment },
   })
   const page = await app.firstWindow()
   await page.waitForLoadState('load')
   // The service starts after the first paint.
-  await expect.poll(() => app.evaluate((electron) => electron.app.getAppMetrics().map(({ name }) => name)), { timeout: 60_000 }).toContain('Quorate console')
+  await expect
+    .poll(() => app.evaluate((electron) => electron.app.getAppMetrics().map(({ name }) => name)), { timeout: 60_000 })
+    .toContain('Quorate console')
   await expect(page.locator('main')).not.toBeEmpty({ timeout: 60_000 })
   return { app, page, dataDirectory, pid: app.process().pid ?? 0, close: () => app.close() }
 }

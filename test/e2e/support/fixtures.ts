@@ -40,7 +40,11 @@ let browser: Promise<Browser> | null = null
 
 /** Each story has a context of its own in it; it ends with the worker. */
 export const sharedBrowser = (): Promise<Browser> =>
-  (browser ??= chromium.launch({ executablePath: CHROMIUM, chromiumSandbox: process.getuid?.() !== 0, args: WITHOUT_GPU }))
+  (browser ??= chromium.launch({
+    executablePath: CHROMIUM,
+    chromiumSandbox: process.getuid?.() !== 0,
+    args: WITHOUT_GPU,
+  }))
 
 async function openInWindow(dataDirectory: string, firstCluster: boolean): Promise<Opened> {
   return launchDesktop({ dataDirectory, firstCluster })
@@ -53,7 +57,9 @@ async function openInBrowser(dataDirectory: string, firstCluster: boolean): Prom
   const page = await context.newPage()
   await page.goto(server.url)
   return {
-    page, app: null, pid: server.pid,
+    page,
+    app: null,
+    pid: server.pid,
     close: async () => {
       await context.close()
       await server.close()
@@ -79,7 +85,9 @@ export async function openQuorate({ transport, firstCluster }: Options): Promise
   }
   let opened = await open()
   return {
-    transport, dataDirectory, complaints,
+    transport,
+    dataDirectory,
+    complaints,
     get page() {
       return opened.page
     },

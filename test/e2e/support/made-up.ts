@@ -9,7 +9,13 @@ import { temporaryFolder } from './places'
 async function buildPage() {
   const { renderer } = config as { readonly renderer: UserConfig }
   const outDir = path.join(temporaryFolder('gallery'), 'out')
-  const page = { ...renderer, configFile: false as const, mode: 'gallery', logLevel: 'warn' as const, build: { ...renderer.build, outDir, emptyOutDir: true } }
+  const page = {
+    ...renderer,
+    configFile: false as const,
+    mode: 'gallery',
+    logLevel: 'warn' as const,
+    build: { ...renderer.build, outDir, emptyOutDir: true },
+  }
   // The bundler says "production" to this process, which other tests share.
   const environment = process.env['NODE_ENV']
   await build(page)
@@ -20,7 +26,9 @@ async function buildPage() {
 
 let built: ReturnType<typeof buildPage> | undefined
 
-/** Opens the page at `place`, such as `?fake#/gallery`, and tells a story in it. Returns the errors that nobody caught. */
+/**
+ * Opens the page at `place`, such as `?fake#/gallery`, and tells a story in it. Returns the errors that nobody caught.
+ */
 export async function inMadeUpConsole(place: string, story: (page: Page) => Promise<void>): Promise<readonly string[]> {
   const server = await preview({ ...(await (built ??= buildPage())), preview: { host: '127.0.0.1', port: 0 } })
   const context = await (await sharedBrowser()).newContext({ viewport: { width: 1360, height: 860 } })

@@ -24,12 +24,22 @@ const STOP_TIMEOUT_MS = 10_000
 /** Starts the console behind HTTP on loopback, as `npm start -- --serve` does. */
 export async function launchServe(options: ServeOptions = {}): Promise<ServeRun> {
   const dataDirectory = options.dataDirectory ?? temporaryFolder('data')
-  const args = [path.join(root, 'out', 'main', 'serve.js'), '--port', String(options.port ?? 0), '--data', dataDirectory, ...(options.firstCluster === true ? [] : ['--no-sandbox-cluster'])]
+  const args = [
+    path.join(root, 'out', 'main', 'serve.js'),
+    '--port',
+    String(options.port ?? 0),
+    '--data',
+    dataDirectory,
+    ...(options.firstCluster === true ? [] : ['--no-sandbox-cluster']),
+  ]
   const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] })
   const exited = once(child, 'exit')
   const url = await new Promise<string>((resolve, reject) => {
     let text = ''
-    const timer = setTimeout(() => reject(new Error(`The server did not tell its address in time. It said:\n${text}`)), START_TIMEOUT_MS)
+    const timer = setTimeout(
+      () => reject(new Error(`The server did not tell its address in time. It said:\n${text}`)),
+      START_TIMEOUT_MS,
+    )
     const hear = (chunk: Buffer): void => {
       text += chunk.toString()
       const found = /Quorate is at (\S+)/.exec(text)?.[1]
@@ -42,7 +52,9 @@ export async function launchServe(options: ServeOptions = {}): Promise<ServeRun>
     void exited.then(() => reject(new Error(`The server ended. It said:\n${text}`)))
   })
   return {
-    url, dataDirectory, pid: child.pid ?? 0,
+    url,
+    dataDirectory,
+    pid: child.pid ?? 0,
     close: async () => {
       if (child.exitCode !== null || child.signalCode !== null) return
       child.kill('SIGINT')

@@ -1,4 +1,7 @@
-/** An SSH server that any user can start: it lets one user in by password, and runs commands with a home folder of its own. */
+/**
+ * An SSH server that any user can start: it lets one user in by password, and runs commands with a home folder of its
+ * own.
+ */
 import { execFile, spawn } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { appendFileSync, cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -26,39 +29,61 @@ export async function startSshHost(password: string): Promise<SshHost> {
   const folder = temporaryFolder('ssh')
   const home = path.join(folder, 'home')
   mkdirSync(home)
-  const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 3072, privateKeyEncoding: { type: 'pkcs1', format: 'pem' }, publicKeyEncoding: { type: 'pkcs1', format: 'pem' } })
+  const { privateKey } = generateKeyPairSync('rsa', {
+    modulusLength: 3072,
+    privateKeyEncoding: { type: 'pkcs1', format: 'pem' },
+    publicKeyEncoding: { type: 'pkcs1', format: 'pem' },
+  })
   const clients = new Set<ssh2.Connection>()
   const server = new ssh2.Server({ hostKeys: [privateKey] }, (client) => {
     clients.add(client)
     client.on('error', () => undefined).on('close', () => clients.delete(client))
-    client.on('authentication', (login) => (login.username === DEPLOYER || (login.method === 'password' && login.password === password) ? login.accept() : login.reject(['password'])))
+    client.on('authentication', (login) =>
+      login.username === DEPLOYER || (login.method === 'password' && login.password === password)
+        ? login.accept()
+        : login.reject(['password']),
+    )
     client.on('tcpip', (accept, reject, { destIP, destPort }) => {
-      const socket = connect(destPort, destIP, () => socket.off('error', reject).pipe(accept().once('close', () => socket.destroy())).pipe(socket))
+      const socket = connect(destPort, destIP, () =>
+        socket
+          .off('error', reject)
+          .pipe(accept().once('close', () => socket.destroy()))
+          .pipe(socket),
+      )
       socket.on('error', () => undefined).once('error', reject)
     })
-    client.on('session', (accept) => accept().on('exec', (start, _reject, { command }) => {
-      const channel = start()
-      const child = spawn('/bin/sh', ['-c', command], { cwd: home, env: { ...process.env, HOME: home, SSH_CONNECTION: '127.0.0.1 1 127.0.0.1 22' } })
-      channel.pipe(child.stdin)
-      child.stdout.pipe(channel, { end: false })
-      child.stderr.pipe(channel.stderr, { end: false })
-      child.stdin.on('error', () => undefined)
-      // Only now has everything been read that it wrote.
-      child.on('close', (code) => {
-        channel.exit(code ?? 1)
-        channel.end()
-      })
-    }))
+    client.on('session', (accept) =>
+      accept().on('exec', (start, _reject, { command }) => {
+        const channel = start()
+        const child = spawn('/bin/sh', ['-c', command], {
+          cwd: home,
+          env: { ...process.env, HOME: home, SSH_CONNECTION: '127.0.0.1 1 127.0.0.1 22' },
+        })
+        channel.pipe(child.stdin)
+        child.stdout.pipe(channel, { end: false })
+        child.stderr.pipe(channel.stderr, { end: false })
+        child.stdin.on('error', () => undefined)
+        // Only now has everything been read that it wrote.
+        child.on('close', (code) => {
+          channel.exit(code ?? 1)
+          channel.end()
+        })
+      }),
+    )
   })
-  const listen = (port: number): Promise<void> => new Promise((resolve) => void server.listen(port, '127.0.0.1', resolve))
-  const stop = (): Promise<void> => new Promise((resolve) => {
-    server.close(() => resolve())
-    for (const client of clients) client.end()
-  })
+  const listen = (port: number): Promise<void> =>
+    new Promise((resolve) => void server.listen(port, '127.0.0.1', resolve))
+  const stop = (): Promise<void> =>
+    new Promise((resolve) => {
+      server.close(() => resolve())
+      for (const client of clients) client.end()
+    })
   await listen(0)
   const { port } = server.address() as AddressInfo
   const config = path.join(folder, 'ssh_config')
-  writeFileSync(config, `Host db2
+  writeFileSync(
+    config,
+    `Host db2
   HostKeyAlias db2
   User other
 Host db1 db2
@@ -70,11 +95,21 @@ Host db1 db2
   UserKnownHostsFile ${folder}/known_hosts
   GlobalKnownHostsFile /dev/null
   StrictHostKeyChecking ask
-`)
-  return { config, home, port, knownHosts: path.join(folder, 'known_hosts'), away: (isAway) => (isAway ? stop() : listen(port)), close: stop }
+`,
+  )
+  return {
+    config,
+    home,
+    port,
+    knownHosts: path.join(folder, 'known_hosts'),
+    away: (isAway) => (isAway ? stop() : listen(port)),
+    close: stop,
+  }
 }
 
-/** Leaves a cluster on the host, made by the command line of an earlier release with data and known hosts of its own. */
+/**
+ * Leaves a cluster on the host, made by the command line of an earlier release with data and known hosts of its own.
+ */
 export async function createWithOlderRelease(host: SshHost, name: string): Promise<void> {
   const folder = temporaryFolder('older')
   const at = (file: string): string => path.join(folder, file)
@@ -83,5 +118,19 @@ export async function createWithOlderRelease(host: SshHost, name: string): Promi
   appendFileSync(at('out/main/agent.js'), '\n// The release before.\n')
   writeFileSync(at('package.json'), '{"type":"module","version":"0.0.1"}')
   writeFileSync(at('ssh_config'), `User ${DEPLOYER}\nUserKnownHostsFile ${at('known_hosts')}\nInclude ${host.config}\n`)
-  await promisify(execFile)(process.execPath, [at('out/main/cli.js'), 'cluster', 'create', name, '--nodes', '3', '--hosts', 'db1', '--accept-new', '--ssh-config', at('ssh_config'), '--data', at('data')])
+  await promisify(execFile)(process.execPath, [
+    at('out/main/cli.js'),
+    'cluster',
+    'create',
+    name,
+    '--nodes',
+    '3',
+    '--hosts',
+    'db1',
+    '--accept-new',
+    '--ssh-config',
+    at('ssh_config'),
+    '--data',
+    at('data'),
+  ])
 }

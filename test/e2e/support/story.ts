@@ -4,28 +4,52 @@ import type { Locator, Page } from '@playwright/test'
 import { expect } from './fixtures'
 import { screenshotPath } from './places'
 
-export type ClusterTab = 'Topology' | 'Shards' | 'Transactions' | 'Groups' | 'Health' | 'Consensus' | 'Replication' | 'Conflicts' | 'Incidents' | 'Events' | 'Lab'
+export type ClusterTab =
+  | 'Topology'
+  | 'Shards'
+  | 'Transactions'
+  | 'Groups'
+  | 'Health'
+  | 'Consensus'
+  | 'Replication'
+  | 'Conflicts'
+  | 'Incidents'
+  | 'Events'
+  | 'Lab'
 
 /** The state of the open cluster, in words. */
 export const sentence = (page: Page): Locator => page.locator('header p[role="status"] > span').last()
 
 /** What it says while every voter takes part. A busy machine may add that a disk is slow. */
-export const allAgree = (voters: number, fence = '\\w+'): RegExp => new RegExp(`^Writes go on\\. n\\d leads (since \\S+ )?\\(${fence} \\S+\\)\\. .*${voters} of ${voters} voters agree; can lose \\d\\.`)
+export const allAgree = (voters: number, fence = '\\w+'): RegExp =>
+  new RegExp(
+    `^Writes go on\\. n\\d leads (since \\S+ )?\\(${fence} \\S+\\)\\. .*${voters} of ${voters} voters agree; can lose \\d\\.`,
+  )
 export const QUORATE = allAgree(3)
 export const AT_RISK = /^Writes go on\. .*; (losing one more stops writes|can lose \d more)\./
 export const WRITES_STOPPED = /^Writes have stopped/
 
-/** Runs every rule of axe in the page itself, which has no frames. Only violations are described: describing what passed takes most of the time. */
+/**
+ * Runs every rule of axe in the page itself, which has no frames. Only violations are described: describing what passed
+ * takes most of the time.
+ */
 export async function accessibilityOf(page: Page) {
   // Text that is still fading in has too little contrast.
   await page.evaluate(async () => {
     await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))
-    for (const each of document.getAnimations()) if (each.effect?.getComputedTiming().endTime !== Infinity) each.finish()
+    for (const each of document.getAnimations())
+      if (each.effect?.getComputedTiming().endTime !== Infinity) each.finish()
   })
-  return new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ['violations'] }).analyze()
+  return new AxeBuilder({ page })
+    .setLegacyMode()
+    .options({ resultTypes: ['violations'] })
+    .analyze()
 }
 
-/** These pictures are for people to look at. `npm test` goes without them; either way the story goes on in the dark theme. */
+/**
+ * These pictures are for people to look at. `npm test` goes without them; either way the story goes on in the dark
+ * theme.
+ */
 export async function inBothThemes(page: Page, name: string): Promise<void> {
   if (process.env['QUORATE_E2E_PICTURES'] === 'none') return page.emulateMedia({ colorScheme: 'dark' })
   for (const scheme of ['light', 'dark'] as const) {
@@ -42,7 +66,9 @@ const THEME_PLACES = { system: 0, light: 1, dark: 2 } as const
 async function openSettings(page: Page): Promise<void> {
   // A page that is still on its way may win over the first wish.
   await expect(async () => {
-    await page.evaluate(() => { location.hash = '#/settings' })
+    await page.evaluate(() => {
+      location.hash = '#/settings'
+    })
     await page.getByRole('heading', { level: 1, name: /^(Settings|设置)$/ }).waitFor({ timeout: 2_000 })
   }).toPass({ timeout: 20_000 })
 }
@@ -70,21 +96,40 @@ export async function goToLab(page: Page, part: 'Cockpit' | 'Links' | 'Options' 
   await page.getByRole('radio', { name: part }).click()
 }
 
-export const startLoad = (page: Page): Promise<void> => page.getByRole('button', { name: 'Start the load' }).first().click()
+export const startLoad = (page: Page): Promise<void> =>
+  page.getByRole('button', { name: 'Start the load' }).first().click()
 
 export async function openCluster(page: Page, name: string): Promise<void> {
-  await page.getByRole('navigation', { name: 'Clusters' }).getByRole('link', { name: new RegExp(name) }).click()
+  await page
+    .getByRole('navigation', { name: 'Clusters' })
+    .getByRole('link', { name: new RegExp(name) })
+    .click()
 }
 
 export async function goTo(page: Page, tab: ClusterTab): Promise<void> {
-  await page.getByRole('navigation', { name: 'Pages of this cluster' }).getByRole('link', { name: new RegExp(`^${tab}`) }).click()
+  await page
+    .getByRole('navigation', { name: 'Pages of this cluster' })
+    .getByRole('link', { name: new RegExp(`^${tab}`) })
+    .click()
 }
 
 /** As the state sentence names it. An election is waited for. */
 export async function leaderOf(page: Page): Promise<string> {
-  return /(n\d) leads/.exec(await sentence(page).filter({ hasText: /n\d leads/ }).innerText())?.[1] ?? ''
+  return (
+    /(n\d) leads/.exec(
+      await sentence(page)
+        .filter({ hasText: /n\d leads/ })
+        .innerText(),
+    )?.[1] ?? ''
+  )
 }
 
 export async function termOf(page: Page): Promise<number> {
-  return Number(/\(term (\d+)/.exec(await sentence(page).filter({ hasText: /\(term \d/ }).innerText())?.[1])
+  return Number(
+    /\(term (\d+)/.exec(
+      await sentence(page)
+        .filter({ hasText: /\(term \d/ })
+        .innerText(),
+    )?.[1],
+  )
 }

@@ -4,7 +4,9 @@ import type { Page } from '@playwright/test'
 export async function visit(page: Page, path: string): Promise<void> {
   if (page.url().endsWith(`#${path}`)) return
   const before = await page.locator('main > *, main .frame > .content > *').last().elementHandle()
-  await page.evaluate((hash) => { location.hash = hash }, `#${path}`)
+  await page.evaluate((hash) => {
+    location.hash = hash
+  }, `#${path}`)
   await before?.waitForElementState('hidden')
   if (path === '/simulator') await page.locator('main output').first().waitFor()
 }

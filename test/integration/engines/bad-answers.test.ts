@@ -13,10 +13,15 @@ const BLOCK = Buffer.alloc(64 * 1024, 'x')
 /** How a message of about 100 MB begins in each protocol. */
 const BEGINNINGS = {
   http: `HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: ${FLOOD_BYTES}\r\n\r\n{"a":"`,
-  resp: `$${FLOOD_BYTES}\r\n`, postgres: 'R\x06\x40\x00\x00', mysql: '\xff\xff\xff\x00', line: 'INFO {"a":"',
+  resp: `$${FLOOD_BYTES}\r\n`,
+  postgres: 'R\x06\x40\x00\x00',
+  mysql: '\xff\xff\xff\x00',
+  line: 'INFO {"a":"',
 }
 
-async function portThat(does: (socket: Socket) => void): Promise<{ readonly endpoint: string; readonly sockets: Socket[] }> {
+async function portThat(
+  does: (socket: Socket) => void,
+): Promise<{ readonly endpoint: string; readonly sockets: Socket[] }> {
   const sockets: Socket[] = []
   const server = createServer((socket) => {
     sockets.push(socket.on('error', () => undefined).resume())
@@ -31,13 +36,23 @@ async function portThat(does: (socket: Socket) => void): Promise<{ readonly endp
 }
 
 function flood(socket: Socket): void {
-  while (socket.writable && socket.bytesWritten < FLOOD_BYTES) if (!socket.write(BLOCK)) return void socket.once('drain', () => flood(socket))
+  while (socket.writable && socket.bytesWritten < FLOOD_BYTES)
+    if (!socket.write(BLOCK)) return void socket.once('drain', () => flood(socket))
   socket.end()
 }
 
 function asker(engine: Engine, endpoint: string, timeoutMs: number): () => Promise<NodeObservation | undefined> {
   const target = { endpoints: [endpoint], tls: null, auth: { user: 'watcher', password: 'the-password' } }
-  const cluster = new ObservedCluster({ clusterId: 'c', engine, target, tls: null, tunnels: null, withheld: null, nowMs: Date.now, timeoutMs })
+  const cluster = new ObservedCluster({
+    clusterId: 'c',
+    engine,
+    target,
+    tls: null,
+    tunnels: null,
+    withheld: null,
+    nowMs: Date.now,
+    timeoutMs,
+  })
   onTestFinished(() => cluster.close())
   return async () => (await cluster.observeAll())[0]
 }
@@ -51,7 +66,9 @@ function expectSentence(said: NodeObservation | undefined, endpoint: string): vo
 
 describe.each(ENGINES)('$name', (engine) => {
   test('a closed port is refused', async () => {
-    expect(await asker(engine, `127.0.0.1:${(await freePorts(1))[0]}`, PATIENCE_MS)()).toMatchObject({ reachability: 'refused' })
+    expect(await asker(engine, `127.0.0.1:${(await freePorts(1))[0]}`, PATIENCE_MS)()).toMatchObject({
+      reachability: 'refused',
+    })
   })
 
   test('a member that hangs is silent, and connections do not pile up there', async () => {
@@ -70,7 +87,10 @@ describe.each(ENGINES)('$name', (engine) => {
 
   test('an answer of 100 MB is not read to its end', async () => {
     for (const [name, beginning] of Object.entries(BEGINNINGS)) {
-      const { endpoint, sockets } = await portThat((socket) => { socket.write(beginning, 'latin1'); flood(socket) })
+      const { endpoint, sockets } = await portThat((socket) => {
+        socket.write(beginning, 'latin1')
+        flood(socket)
+      })
       expectSentence(await asker(engine, endpoint, 3_000)(), endpoint)
       expect(Math.max(0, ...sockets.map(({ bytesWritten }) => bytesWritten)), name).toBeLessThan(FLOOD_BYTES / 2)
     }

@@ -6,7 +6,9 @@ import { watch } from './support/watched'
 
 describe.skipIf(!hasGalera())('MariaDB with Galera', () => {
   let cluster: GaleraCluster
-  beforeAll(async () => { cluster = await GaleraCluster.start() })
+  beforeAll(async () => {
+    cluster = await GaleraCluster.start()
+  })
   afterAll(() => cluster.close())
 
   test('a member leaves and joins again, then the member that was attached hangs and dies', async () => {
@@ -18,7 +20,11 @@ describe.skipIf(!hasGalera())('MariaDB with Galera', () => {
     await cluster.sql(2, 'INSERT INTO shop.orders VALUES ()')
     await watched.untilSeen('the values that the client tells', async ({ moment }) => {
       const told = `${await cluster.status(2, 'wsrep_cluster_conf_id')} ${await cluster.status(2, 'wsrep_last_committed')}`
-      return moment.observations.every(({ groups: [group] }) => group !== undefined && `${knownOr(group.fence, null)?.value} ${knownOr(group.log.committed, null)?.value}` === told)
+      return moment.observations.every(
+        ({ groups: [group] }) =>
+          group !== undefined &&
+          `${knownOr(group.fence, null)?.value} ${knownOr(group.log.committed, null)?.value}` === told,
+      )
     })
 
     let sinceMs = Date.now()
@@ -33,9 +39,13 @@ describe.skipIf(!hasGalera())('MariaDB with Galera', () => {
     cluster.servers.pause('m1')
     await cluster.sql(2, 'INSERT INTO shop.orders VALUES ()')
     await watched.untilFiring('node-failed')
-    await watched.untilSaid(/^Writes go on\. Any member of view \d+ takes them\. g1 (is|has been) silent.*losing one more stops writes\.$/)
+    await watched.untilSaid(
+      /^Writes go on\. Any member of view \d+ takes them\. g1 (is|has been) silent.*losing one more stops writes\.$/,
+    )
     await cluster.servers.kill('m1')
-    await watched.untilSaid(/^Writes go on\. Any member of view \d+ takes them\. g1 .*refus.*losing one more stops writes\.$/)
+    await watched.untilSaid(
+      /^Writes go on\. Any member of view \d+ takes them\. g1 .*refus.*losing one more stops writes\.$/,
+    )
     expect(await watched.firedSince(sinceMs)).toEqual(['node-failed'])
   })
 })

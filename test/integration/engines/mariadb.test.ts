@@ -10,18 +10,27 @@ function appliedBy({ moment }: Seen, n: number): string {
 
 describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
   let cluster: MariadbCluster
-  beforeAll(async () => { cluster = await MariadbCluster.start() })
+  beforeAll(async () => {
+    cluster = await MariadbCluster.start()
+  })
   afterAll(() => cluster.close())
 
   test('a replica hangs, the primary dies, and the promoted replica silently stops waiting for the other', async () => {
     const watched = await watch(cluster.target(3))
-    await watched.untilSaid(/^Writes go on\. \S+ leads .*last writer 1.* 2 standbys follow; can lose 2\. Failover is manual\.$/)
+    await watched.untilSaid(
+      /^Writes go on\. \S+ leads .*last writer 1.* 2 standbys follow; can lose 2\. Failover is manual\.$/,
+    )
     await watched.untilWell()
 
     await cluster.sql(1, 'SET gtid_domain_id = 7, gtid_seq_no = 9007199254740993; INSERT INTO shop.orders VALUES ()')
     const position = await cluster.sql(1, 'SELECT @@gtid_binlog_pos')
     expect(position).toMatch(/^0-1-\d+,7-1-9007199254740993$/)
-    await watched.untilSeen('the position that the client tells', (seen) => NUMBERS.every((n) => appliedBy(seen, n) === position) && seen.derivation.lag.every(({ entries }) => entries === 0n))
+    await watched.untilSeen(
+      'the position that the client tells',
+      (seen) =>
+        NUMBERS.every((n) => appliedBy(seen, n) === position) &&
+        seen.derivation.lag.every(({ entries }) => entries === 0n),
+    )
 
     let sinceMs = Date.now()
     cluster.servers.pause('m3')
@@ -39,12 +48,18 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     await watched.untilFiring('no-leader')
     await cluster.sql(3, 'SET GLOBAL rpl_semi_sync_slave_enabled = 0')
     await cluster.follow(3, 2)
-    await cluster.sql(2, 'STOP SLAVE; RESET SLAVE ALL; SET GLOBAL read_only = 0, rpl_semi_sync_master_timeout = 1, rpl_semi_sync_master_enabled = 1; INSERT INTO shop.orders VALUES ()')
+    await cluster.sql(
+      2,
+      'STOP SLAVE; RESET SLAVE ALL; SET GLOBAL read_only = 0, rpl_semi_sync_master_timeout = 1, rpl_semi_sync_master_enabled = 1; INSERT INTO shop.orders VALUES ()',
+    )
     await watched.untilSaid(new RegExp(`^Writes go on\\. \\S+:${cluster.port(2)} leads .*last writer 2`))
     await watched.untilFiring('mariadb.asynchronous')
 
     await cluster.sql(2, 'SET GLOBAL rpl_semi_sync_master_enabled = 0')
-    await watched.untilSeen('m1 can be removed', async () => (await watched.client.call('engines.forget', { clusterId: watched.clusterId, nodeId: '1' })).ok)
+    await watched.untilSeen(
+      'm1 can be removed',
+      async () => (await watched.client.call('engines.forget', { clusterId: watched.clusterId, nodeId: '1' })).ok,
+    )
     await watched.untilWell()
     expect(await watched.firedSince(sinceMs)).toEqual(['mariadb.asynchronous', 'no-leader', 'node-failed'])
   })

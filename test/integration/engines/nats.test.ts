@@ -4,8 +4,10 @@ import { hasNats, NAMES, Nats } from './support/nats'
 import { watch, type Seen } from './support/watched'
 
 const STREAM = 'APP/ORDERS'
-const streamAt = ({ moment }: Seen, name: string) => moment.observations.find(({ nodeId }) => nodeId === name)?.groups.find(({ groupId }) => groupId === STREAM)
-const isShort = ({ derivation: { groups } }: Seen): boolean => groups.length === 3 && groups.every(({ state }) => state === 'at-risk')
+const streamAt = ({ moment }: Seen, name: string) =>
+  moment.observations.find(({ nodeId }) => nodeId === name)?.groups.find(({ groupId }) => groupId === STREAM)
+const isShort = ({ derivation: { groups } }: Seen): boolean =>
+  groups.length === 3 && groups.every(({ state }) => state === 'at-risk')
 
 describe.skipIf(!hasNats())('NATS', () => {
   test('one address shows meta, stream and consumer; a replica hangs and comes back; the leader is killed', async () => {
@@ -17,23 +19,46 @@ describe.skipIf(!hasNats())('NATS', () => {
 
     await untilSeen('the values of STREAM.INFO', async (seen) => {
       const { cluster: { leader = '', replicas = [] } = {}, state } = await info()
-      const lag = streamAt(seen, leader)?.peers.map(({ id, flow, lag: { entries } }) => [id, flow === 'current', Number(entries)].join())
-      return lag?.length === 2 && lag.join() === replicas.map(({ name, current, lag: behind = 0 }) => [name, current, behind].join()).sort().join() && NAMES.every((name) => {
-        const { leaderId, log } = streamAt(seen, name) ?? {}
-        return leaderId === leader && log !== undefined && 'value' in log.applied && Number(log.applied.value) === state?.last_seq
-      })
+      const lag = streamAt(seen, leader)?.peers.map(({ id, flow, lag: { entries } }) =>
+        [id, flow === 'current', Number(entries)].join(),
+      )
+      return (
+        lag?.length === 2 &&
+        lag.join() ===
+          replicas
+            .map(({ name, current, lag: behind = 0 }) => [name, current, behind].join())
+            .sort()
+            .join() &&
+        NAMES.every((name) => {
+          const { leaderId, log } = streamAt(seen, name) ?? {}
+          return (
+            leaderId === leader &&
+            log !== undefined &&
+            'value' in log.applied &&
+            Number(log.applied.value) === state?.last_seq
+          )
+        })
+      )
     })
     const well = await untilWell()
     expect(well.derivation.groups.map(({ groupId }) => groupId).sort()).toEqual([STREAM, `${STREAM} > billing`, 'meta'])
     expect(well.sentence).toMatch(/^Writes go on\./)
 
     const replica = await cluster.serverThatLeadsNothing()
-    await untilSeen(`${replica} only follows`, ({ derivation, moment }) => derivation.state === 'quorate'
-      && moment.observations.some(({ nodeId, groups }) => nodeId === replica && groups.every(({ role }) => role === 'follower')))
+    await untilSeen(
+      `${replica} only follows`,
+      ({ derivation, moment }) =>
+        derivation.state === 'quorate' &&
+        moment.observations.some(
+          ({ nodeId, groups }) => nodeId === replica && groups.every(({ role }) => role === 'follower'),
+        ),
+    )
     const pausedAtMs = Date.now()
     cluster.servers.pause(replica)
     await untilFiring('node-failed')
-    expect((await untilSeen('no group can lose another', isShort)).sentence).toMatch(new RegExp(`cannot lose another member.*${replica} `))
+    expect((await untilSeen('no group can lose another', isShort)).sentence).toMatch(
+      new RegExp(`cannot lose another member.*${replica} `),
+    )
     expect(await firedSince(pausedAtMs)).toEqual(['node-failed'])
     // Its election timer has run out, so it starts an election when it wakes up.
     cluster.servers.resume(replica)
@@ -46,7 +71,9 @@ describe.skipIf(!hasNats())('NATS', () => {
     await cluster.servers.kill(leader)
     await untilFiring('node-failed')
     const after = await untilSeen('new leaders', isShort)
-    expect(after.derivation.groups.find(({ groupId }) => groupId === STREAM)?.leader).toMatchObject({ value: (await info(NAMES.find((name) => name !== leader))).cluster?.leader })
+    expect(after.derivation.groups.find(({ groupId }) => groupId === STREAM)?.leader).toMatchObject({
+      value: (await info(NAMES.find((name) => name !== leader))).cluster?.leader,
+    })
     expect(after.sentence).toMatch(new RegExp(`^Writes go on\\..*${leader} `))
     expect(await firedSince(killedAtMs)).toEqual(['no-leader', 'node-failed'])
   })

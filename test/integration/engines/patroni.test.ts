@@ -10,19 +10,49 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     onTestFinished(() => cluster.close())
     const watched = await watch(cluster.target())
     const leader = await cluster.leader()
-    await watched.untilSaid(new RegExp(`^Writes go on\\. ${leader} leads.* \\(timeline \\d+\\)\\. 2 standbys follow; can lose 2\\.$`))
+    await watched.untilSaid(
+      new RegExp(`^Writes go on\\. ${leader} leads.* \\(timeline \\d+\\)\\. 2 standbys follow; can lose 2\\.$`),
+    )
 
-    const [rows, printed] = await Promise.all([cluster.list(), runHere('observe', `patroni://${cluster.endpointOf('p2')}`, '--timeout', '30000')])
-    expect(printed).toMatchObject({ code: 0, stdout: expect.stringContaining(`${leader} holds it (as told by p1, p2, p3)`) as string })
-    const { moment } = await watched.untilSeen('all at the LSN that psql tells', async ({ moment: { observations } }) => {
-      const lsn = await cluster.sql(leader, 'select pg_current_wal_lsn()')
-      return observations.every(({ groups: [group], extras }) => group !== undefined && 'value' in group.log.applied && positionLabel(group.log.applied) === lsn && extras['lockHolder'] === leader)
+    const [rows, printed] = await Promise.all([
+      cluster.list(),
+      runHere('observe', `patroni://${cluster.endpointOf('p2')}`, '--timeout', '30000'),
+    ])
+    expect(printed).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining(`${leader} holds it (as told by p1, p2, p3)`) as string,
     })
-    expect(moment.observations.toSorted((one, other) => one.name.localeCompare(other.name)).map(({ name, groups: [group] }) => [name, group?.role, group?.fence])).toEqual(
-      rows.map(({ Member, Role, TL }) => [Member, Role === 'Leader' ? 'primary' : 'standby', { kind: 'pg-timeline', value: BigInt(TL) }]))
+    const { moment } = await watched.untilSeen(
+      'all at the LSN that psql tells',
+      async ({ moment: { observations } }) => {
+        const lsn = await cluster.sql(leader, 'select pg_current_wal_lsn()')
+        return observations.every(
+          ({ groups: [group], extras }) =>
+            group !== undefined &&
+            'value' in group.log.applied &&
+            positionLabel(group.log.applied) === lsn &&
+            extras['lockHolder'] === leader,
+        )
+      },
+    )
+    expect(
+      moment.observations
+        .toSorted((one, other) => one.name.localeCompare(other.name))
+        .map(({ name, groups: [group] }) => [name, group?.role, group?.fence]),
+    ).toEqual(
+      rows.map(({ Member, Role, TL }) => [
+        Member,
+        Role === 'Leader' ? 'primary' : 'standby',
+        { kind: 'pg-timeline', value: BigInt(TL) },
+      ]),
+    )
     await watched.untilSeen('the slots and metrics of PostgreSQL', (seen) => {
       const primary = seen.moment.observations.find(({ name }) => name === leader)
-      return primary?.clientAddress === cluster.databaseOf(leader) && primary.groups[0]?.slots?.length === 2 && primary.metrics?.['postgres.xid-age'] !== undefined
+      return (
+        primary?.clientAddress === cluster.databaseOf(leader) &&
+        primary.groups[0]?.slots?.length === 2 &&
+        primary.metrics?.['postgres.xid-age'] !== undefined
+      )
     })
     await watched.untilWell()
 
@@ -36,9 +66,15 @@ describe.skipIf(!patroniInstalled())('Patroni', () => {
     expect(await watched.firedSince(stoppedAtMs)).toEqual(['node-failed'])
 
     await cluster.servers.kill(leader)
-    await watched.untilSaid(new RegExp(`^Writes have stopped.*\\. No member is primary, and no standby has taken over yet\\. ${leader} refuses connections`))
+    await watched.untilSaid(
+      new RegExp(
+        `^Writes have stopped.*\\. No member is primary, and no standby has taken over yet\\. ${leader} refuses connections`,
+      ),
+    )
     await watched.untilFiring('no-leader')
-    const after = await watched.untilSaid(new RegExp(`^Writes go on\\. (?!${leader}).* ${leader} refuses connections.*; can lose 1 more\\.$`))
+    const after = await watched.untilSaid(
+      new RegExp(`^Writes go on\\. (?!${leader}).* ${leader} refuses connections.*; can lose 1 more\\.$`),
+    )
     expect(after.sentence).toContain(`${await cluster.leader()} leads`)
     expect([cluster.stored(`members/${leader}`), after.moment.expected.length]).toEqual(['', 3])
     cluster.servers.restart(leader)

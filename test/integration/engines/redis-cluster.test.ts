@@ -10,13 +10,22 @@ describe.skipIf(!redisInstalled())('Redis Cluster', () => {
     const redis = await RedisCluster.start()
     onTestFinished(() => redis.close())
     const [[primary = '', second = ''], [successor = '', replica = '']] = [redis.primaries, redis.replicas]
-    const epochOf = async (name: string) => ({ kind: 'redis-epoch', value: BigInt(await redis.field(name, 'cluster_my_epoch', 'cluster', 'info')) })
+    const epochOf = async (name: string) => ({
+      kind: 'redis-epoch',
+      value: BigInt(await redis.field(name, 'cluster_my_epoch', 'cluster', 'info')),
+    })
     const watched = await watch(redis.target())
     const whole = await watched.untilWell()
     expect(await labelOf(watched)).toBe(await redis.product(primary, 'Cluster '))
     expect(whole.sentence).toMatch(/^Writes go on\..*3 shards/)
     for (const [at, name] of redis.names.entries()) {
-      expect(groupAt(whole, name)).toMatchObject({ groupId: `shard-${(at % 3) + 1}`, role: at < 3 ? 'primary' : 'replica', leaderId: await redis.idOf(redis.primaries[at % 3] ?? ''), fence: await epochOf(name), failover: 'automatic' })
+      expect(groupAt(whole, name)).toMatchObject({
+        groupId: `shard-${(at % 3) + 1}`,
+        role: at < 3 ? 'primary' : 'replica',
+        leaderId: await redis.idOf(redis.primaries[at % 3] ?? ''),
+        fence: await epochOf(name),
+        failover: 'automatic',
+      })
     }
     expect(saidAt(whole, replica)?.extras).toMatchObject({ slots: '5461-10922', cluster_slots_ok: '16384' })
     await redis.cli(second, '-c', 'set', 'c', 'in the second shard')
@@ -39,9 +48,16 @@ describe.skipIf(!redisInstalled())('Redis Cluster', () => {
     await watched.untilSaid(/^Writes have (been )?stopped.*The cluster is down, by the word of 5 of the 5 members/)
     await redis.beLenient()
     await redis.cli(successor, 'cluster', 'failover', 'force')
-    const replaced = await watched.untilSeen('the new primary', (seen) => seen.sentence.startsWith('Writes go on.') && groupAt(seen, successor)?.role === 'primary')
+    const replaced = await watched.untilSeen(
+      'the new primary',
+      (seen) => seen.sentence.startsWith('Writes go on.') && groupAt(seen, successor)?.role === 'primary',
+    )
     expect(replaced.sentence).toContain(primary)
-    expect(groupAt(replaced, successor)).toMatchObject({ groupId: 'shard-1', fence: await epochOf(successor), members: { length: 2 } })
+    expect(groupAt(replaced, successor)).toMatchObject({
+      groupId: 'shard-1',
+      fence: await epochOf(successor),
+      members: { length: 2 },
+    })
     redis.restart(primary)
     await redis.untilAll([primary], /OK/, 'config', 'set', 'cluster-node-timeout', String(LENIENT_MS))
     expect(groupAt(await watched.untilWell(), primary)).toMatchObject({ groupId: 'shard-1', role: 'replica' })

@@ -12,13 +12,32 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     onTestFinished(() => redis.close())
     const [primary = '', replica = ''] = redis.data
     const watched = await watch(redis.target())
-    const whole = await watched.untilSeen('six members', ({ moment, derivation }) => moment.expected.length === 6 && derivation.state === 'quorate')
+    const whole = await watched.untilSeen(
+      'six members',
+      ({ moment, derivation }) => moment.expected.length === 6 && derivation.state === 'quorate',
+    )
     expect(await labelOf(watched)).toBe(`${await redis.product(primary)} with Sentinel`)
-    await watched.untilSaid(new RegExp(`^Writes go on\\. ${primary} leads \\(epoch 0\\)\\. 2 standbys follow.* 3 of 3 watchers agree`))
-    for (const name of redis.sentinels) expect(groupAt(whole, name)).toMatchObject({ kind: 'watchers', leaderId: idAt(whole, await redis.primary()), needed: 2, fence: { value: 0n } })
+    await watched.untilSaid(
+      new RegExp(`^Writes go on\\. ${primary} leads \\(epoch 0\\)\\. 2 standbys follow.* 3 of 3 watchers agree`),
+    )
+    for (const name of redis.sentinels)
+      expect(groupAt(whole, name)).toMatchObject({
+        kind: 'watchers',
+        leaderId: idAt(whole, await redis.primary()),
+        needed: 2,
+        fence: { value: 0n },
+      })
 
     // One server leads to the same members.
-    const fromServer = await runHere('observe', `redis://${replica}`, '--user', MONITOR.user, '--password-file', redis.file('password', MONITOR.password), '--json')
+    const fromServer = await runHere(
+      'observe',
+      `redis://${replica}`,
+      '--user',
+      MONITOR.user,
+      '--password-file',
+      redis.file('password', MONITOR.password),
+      '--json',
+    )
     for (const name of [...redis.data, ...redis.sentinels]) expect(fromServer.stdout).toContain(name)
 
     const stoppedAtMs = Date.now()
@@ -27,8 +46,14 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     const hung = await watched.untilFiring('node-failed')
     expect(hung.sentence).toMatch(new RegExp(`^Writes go on\\..*${replica}`))
     const peer = groupAt(hung, primary)?.peers.find(({ id }) => id === idAt(hung, replica))
-    const [, offset = ''] = new RegExp(`port=${portOf(replica)},state=online,offset=(\\d+)`).exec(await redis.cli(primary, 'info', 'replication')) ?? []
-    expect(peer).toMatchObject({ flow: 'online', position: { value: BigInt(offset), lineage: await redis.field(primary, 'master_replid') } })
+    const [, offset = ''] =
+      new RegExp(`port=${portOf(replica)},state=online,offset=(\\d+)`).exec(
+        await redis.cli(primary, 'info', 'replication'),
+      ) ?? []
+    expect(peer).toMatchObject({
+      flow: 'online',
+      position: { value: BigInt(offset), lineage: await redis.field(primary, 'master_replid') },
+    })
     expect(peer?.lag.bytes).toBeGreaterThan(50_000n)
     redis.resume(replica)
     await watched.untilWell()
@@ -41,7 +66,9 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     await redis.untilAll(redis.sentinels, new RegExp(`status=ok,address=(?!${primary})`), 'info', 'sentinel')
     await redis.noticeFailuresAfter(LENIENT_MS)
     const successor = await redis.primary()
-    const epoch = BigInt(/config-epoch\n(\d+)/.exec(await redis.cli(redis.sentinels[0] ?? '', 'sentinel', 'master', 'shop'))?.[1] ?? 0)
+    const epoch = BigInt(
+      /config-epoch\n(\d+)/.exec(await redis.cli(redis.sentinels[0] ?? '', 'sentinel', 'master', 'shop'))?.[1] ?? 0,
+    )
     await watched.untilSaid(new RegExp(`^Writes go on\\. ${successor} .*epoch ${epoch}\\b.*${primary}`))
     redis.launch(primary, 'redis-server', [monitorOf('Server'), `replicaof 127.0.0.1 ${portOf(successor)}`])
     const healed = await watched.untilWell()

@@ -17,17 +17,39 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
     const leader = await cluster.leader()
     await watched.untilWell()
 
-    const { sentence } = await watched.untilSeen('the values of srvr and mntr', async ({ moment }) => (await Promise.all(cluster.members.map(async ({ name }) => {
-      const [srvr, mntr] = [await cluster.say(name, 'srvr'), await cluster.say(name, 'mntr')]
-      const seen = moment.observations.find((each) => each.name === name)
-      const { role, fence, log } = seen?.groups[0] ?? {}
-      if (typeof role !== 'string' || fence === undefined || log === undefined || !('value' in fence && 'value' in log.applied) || typeof seen?.storage.usedBytes !== 'bigint') return false
-      const zxid = (fence.value << 32n | log.applied.value).toString(16)
-      return log.applied.value > 0n && srvr.includes(`Zxid: 0x${zxid}\nMode: ${role}\n`) && mntr.includes(`zk_approximate_data_size\t${seen.storage.usedBytes}\n`)
-    }))).every(Boolean))
-    expect(sentence).toMatch(new RegExp(`^Writes go on\\. ${leader} leads.* \\(epoch \\d+\\)\\..* 3 of 3 voters agree; can lose 1\\.$`))
+    const { sentence } = await watched.untilSeen('the values of srvr and mntr', async ({ moment }) =>
+      (
+        await Promise.all(
+          cluster.members.map(async ({ name }) => {
+            const [srvr, mntr] = [await cluster.say(name, 'srvr'), await cluster.say(name, 'mntr')]
+            const seen = moment.observations.find((each) => each.name === name)
+            const { role, fence, log } = seen?.groups[0] ?? {}
+            if (
+              typeof role !== 'string' ||
+              fence === undefined ||
+              log === undefined ||
+              !('value' in fence && 'value' in log.applied) ||
+              typeof seen?.storage.usedBytes !== 'bigint'
+            )
+              return false
+            const zxid = ((fence.value << 32n) | log.applied.value).toString(16)
+            return (
+              log.applied.value > 0n &&
+              srvr.includes(`Zxid: 0x${zxid}\nMode: ${role}\n`) &&
+              mntr.includes(`zk_approximate_data_size\t${seen.storage.usedBytes}\n`)
+            )
+          }),
+        )
+      ).every(Boolean),
+    )
+    expect(sentence).toMatch(
+      new RegExp(`^Writes go on\\. ${leader} leads.* \\(epoch \\d+\\)\\..* 3 of 3 voters agree; can lose 1\\.$`),
+    )
     const printed = await runHere('observe', `zookeeper://${cluster.endpointOf('server.2')}`, '--timeout', '30000')
-    expect(printed).toMatchObject({ code: 0, stdout: expect.stringMatching(/\(ZooKeeper 3\.\d+\.\d+\)\n.*3 of 3 voters agree/) as string })
+    expect(printed).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/\(ZooKeeper 3\.\d+\.\d+\)\n.*3 of 3 voters agree/) as string,
+    })
 
     const [follower = ''] = await cluster.followers()
     const stoppedAtMs = Date.now()
@@ -38,7 +60,9 @@ describe.skipIf(!zooKeeperInstalled())('ZooKeeper', () => {
     await watched.untilWell()
 
     await cluster.servers.kill(leader)
-    const after = await watched.untilSaid(new RegExp(`^Writes go on\\. (?!${leader}).* ${leader} refuses connections.*; losing one more stops writes\\.$`))
+    const after = await watched.untilSaid(
+      new RegExp(`^Writes go on\\. (?!${leader}).* ${leader} refuses connections.*; losing one more stops writes\\.$`),
+    )
     expect(after.sentence).toContain(`${await cluster.leader()} leads`)
     // Nothing was written in the new epoch, so the follower's zxid is still of the old one.
     expect(after.derivation.lag.filter(({ entries }) => typeof entries === 'bigint' && entries > 0n)).toEqual([])

@@ -1,4 +1,7 @@
-/** The kinds without consensus on SSH hosts, by the command line alone. They use hosts as Raft does, so this runs only with KINDS=all. */
+/**
+ * The kinds without consensus on SSH hosts, by the command line alone. They use hosts as Raft does, so this runs only
+ * with KINDS=all.
+ */
 import { expect, it } from 'vitest'
 import { hasConfigurationGroup, PROTOCOL_NAMES, PROTOCOLS } from '../../../src/core/protocols'
 import { temporaryFolder } from '../support/folders'
@@ -7,18 +10,26 @@ import { mayHaveHosts, startHosts } from '../support/ssh-hosts'
 
 const KINDS = PROTOCOL_NAMES.filter((name) => hasConfigurationGroup(name) || PROTOCOLS[name].leaderless)
 
-it.runIf(process.env['KINDS'] === 'all' && mayHaveHosts()).each(KINDS)('%s on hosts is taken up by another console, and goes on without a member', async (protocol) => {
-  const { config } = startHosts(3, 1)
-  const [first, second] = [temporaryFolder(), temporaryFolder()]
-  const done = async (data: string, line: string): Promise<string> => {
-    const ended = await run(...line.split(' '), '--data', data)
-    expect(ended, line).toMatchObject({ code: 0 })
-    return ended.stdout
-  }
-  await done(first, `cluster create west --protocol ${protocol} --witnesses ${hasConfigurationGroup(protocol) ? 2 : 0} --hosts host1,host2,host3 --ssh-config ${config}`)
-  await done(second, `cluster attach host2 --ssh-config ${config}`)
-  await done(second, 'cluster fault kill n1')
-  await done(second, 'data put cart milk --consistency read-your-writes --session ann --timeout 60')
-  expect(await done(second, 'data get cart --consistency read-your-writes --session ann --timeout 60')).toContain('milk')
-  await done(second, 'cluster remove west --yes')
-})
+it.runIf(process.env['KINDS'] === 'all' && mayHaveHosts()).each(KINDS)(
+  '%s on hosts is taken up by another console, and goes on without a member',
+  async (protocol) => {
+    const { config } = startHosts(3, 1)
+    const [first, second] = [temporaryFolder(), temporaryFolder()]
+    const done = async (data: string, line: string): Promise<string> => {
+      const ended = await run(...line.split(' '), '--data', data)
+      expect(ended, line).toMatchObject({ code: 0 })
+      return ended.stdout
+    }
+    await done(
+      first,
+      `cluster create west --protocol ${protocol} --witnesses ${hasConfigurationGroup(protocol) ? 2 : 0} --hosts host1,host2,host3 --ssh-config ${config}`,
+    )
+    await done(second, `cluster attach host2 --ssh-config ${config}`)
+    await done(second, 'cluster fault kill n1')
+    await done(second, 'data put cart milk --consistency read-your-writes --session ann --timeout 60')
+    expect(await done(second, 'data get cart --consistency read-your-writes --session ann --timeout 60')).toContain(
+      'milk',
+    )
+    await done(second, 'cluster remove west --yes')
+  },
+)

@@ -13,35 +13,48 @@ import { certified, mayHaveHosts, openWay, printed, startHosts } from '../suppor
 import { until } from '../support/until'
 
 /** Programs of this machine that were started with this configuration. */
-const running = (config: string): readonly string[] => readdirSync('/proc').filter((name) => /^\d+$/.test(name)).flatMap((pid) => {
-  try {
-    const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ')
-    return /\bssh\b/.test(command) && command.includes(config) ? [command] : []
-  } catch {
-    return []
-  }
-})
+const running = (config: string): readonly string[] =>
+  readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap((pid) => {
+      try {
+        const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ')
+        return /\bssh\b/.test(command) && command.includes(config) ? [command] : []
+      } catch {
+        return []
+      }
+    })
 
-describe.skipIf(!mayHaveHosts())('the system\'s ssh', () => {
+describe.skipIf(!mayHaveHosts())("the system's ssh", () => {
   it('logs in with a certificate, runs commands and dials; nothing of it stays behind', async () => {
     const hosts = startHosts(1, 1)
     const config = certified(hosts)
     const { network } = openWay(config)
     const connection = value(await network.connect('host1'))
     expect(connection.transport).toBe('ssh')
-    expect(await printed(connection, 'hostname; cat <<"END"\nthree  \'words\' \\n\nEND')).toBe('host1\nthree  \'words\' \\n\n')
+    expect(await printed(connection, 'hostname; cat <<"END"\nthree  \'words\' \\n\nEND')).toBe(
+      "host1\nthree  'words' \\n\n",
+    )
     expect((await printed(connection, 'head -c 5000000 /dev/zero')).length).toBe(5_000_000)
     const echo = value(await connection.run('echo complaint >&2; cat')).stream
     echo.end('to and fro')
     expect(await text(echo)).toBe('to and fro')
 
-    const [, address = '', port = ''] = /Host host1\n.*HostName (\S+)\n.*Port (\d+)/.exec(readFileSync(config, 'utf8')) ?? []
+    const [, address = '', port = ''] =
+      /Host host1\n.*HostName (\S+)\n.*Port (\d+)/.exec(readFileSync(config, 'utf8')) ?? []
     const server = value(await connection.dial({ host: address, port: Number(port) }))
     expect(String(await new Promise((resolve) => server.once('data', resolve)))).toMatch(/^SSH-2.0/)
     server.destroy()
-    expect(await connection.dial({ host: '127.0.0.1', port: 9 })).toMatchObject({ ok: false, error: { code: 'not-reached' } })
+    expect(await connection.dial({ host: '127.0.0.1', port: 9 })).toMatchObject({
+      ok: false,
+      error: { code: 'not-reached' },
+    })
 
-    const listener = value(await connection.run(`exec node -e 'require("net").createServer((s) => s.end("a file")).listen("/run/test", () => console.log("ready"))'`)).stream
+    const listener = value(
+      await connection.run(
+        `exec node -e 'require("net").createServer((s) => s.end("a file")).listen("/run/test", () => console.log("ready"))'`,
+      ),
+    ).stream
     await new Promise((resolve) => listener.once('data', resolve))
     expect(await text(value(await connection.dial({ path: '/run/test' })))).toBe('a file')
     listener.destroy()
@@ -55,7 +68,12 @@ describe.skipIf(!mayHaveHosts())('the system\'s ssh', () => {
   it('runs no command of the configuration before somebody has agreed to it', async () => {
     const hosts = startHosts(1, 1)
     const trace = path.join(hosts.folder, 'was-run')
-    const config = certified(hosts, (all) => all.replace('ProxyJump jump1', `ProxyCommand sh -c 'touch ${trace}; exec ssh -F ${hosts.config} -W [%h]:%p jump1'`))
+    const config = certified(hosts, (all) =>
+      all.replace(
+        'ProxyJump jump1',
+        `ProxyCommand sh -c 'touch ${trace}; exec ssh -F ${hosts.config} -W [%h]:%p jump1'`,
+      ),
+    )
     const refused = await run('ssh-debug', 'host1', '--ssh-config', config, '--accept-new')
     expect(refused.stdout).toContain(`ProxyCommand sh -c 'touch ${trace};`)
     expect(refused.stdout).toContain('--allow-commands')
@@ -71,7 +89,12 @@ describe.skipIf(!mayHaveHosts())('the system\'s ssh', () => {
     for (const end of ['', '-cert.pub']) copyFileSync(path.join(hosts.folder, `id_certified${end}`), `${key}${end}`)
     execFileSync('ssh-keygen', ['-q', '-p', '-P', '', '-N', 'open sesame', '-f', key])
     const known = path.join(hosts.folder, 'known')
-    const config = certified(hosts, (all) => all.replaceAll('id_certified', 'locked').replace(/UserKnownHostsFile .*/, `UserKnownHostsFile ${known}`).replace('StrictHostKeyChecking yes', 'StrictHostKeyChecking ask'))
+    const config = certified(hosts, (all) =>
+      all
+        .replaceAll('id_certified', 'locked')
+        .replace(/UserKnownHostsFile .*/, `UserKnownHostsFile ${known}`)
+        .replace('StrictHostKeyChecking yes', 'StrictHostKeyChecking ask'),
+    )
     expect(await openWay(config).network.connect('host1')).toMatchObject({ ok: false, error: { code: 'host-unknown' } })
 
     const asked: string[] = []
@@ -82,16 +105,29 @@ describe.skipIf(!mayHaveHosts())('the system\'s ssh', () => {
     }
     const wrong = openWay(config, { newKey, secret: () => Promise.resolve('open barley') })
     expect(await wrong.network.connect('host1')).toMatchObject({ ok: false, error: { code: 'login-rejected' } })
-    const right = openWay(config, { newKey, secret: ({ kind, text: about, isRepeated }) => {
-      asked.push(`${kind} ${about}`)
-      return Promise.resolve(isRepeated ? 'open sesame' : 'open barley')
-    } })
+    const right = openWay(config, {
+      newKey,
+      secret: ({ kind, text: about, isRepeated }) => {
+        asked.push(`${kind} ${about}`)
+        return Promise.resolve(isRepeated ? 'open sesame' : 'open barley')
+      },
+    })
     expect(await printed(value(await right.network.connect('host1')), 'hostname')).toBe('host1\n')
-    expect(asked).toEqual([`jump1 ssh-ed25519 50 ${known}`, ...passphrases, `host1 ssh-ed25519 50 ${known}`, ...passphrases])
+    expect(asked).toEqual([
+      `jump1 ssh-ed25519 50 ${known}`,
+      ...passphrases,
+      `host1 ssh-ed25519 50 ${known}`,
+      ...passphrases,
+    ])
 
-    for (const [name, way] of [['jump1', 'ProxyJump jump1'], ['host1', '']] as const) {
+    for (const [name, way] of [
+      ['jump1', 'ProxyJump jump1'],
+      ['host1', ''],
+    ] as const) {
       hosts.act('new-key', name)
-      const careless = certified(hosts, (all) => all.replace('StrictHostKeyChecking yes', 'StrictHostKeyChecking no').replace('ProxyJump jump1', way))
+      const careless = certified(hosts, (all) =>
+        all.replace('StrictHostKeyChecking yes', 'StrictHostKeyChecking no').replace('ProxyJump jump1', way),
+      )
       const changed = await openWay(careless, {}, true).network.connect('host1')
       expect(changed).toMatchObject({ ok: false, error: { code: 'host-key-changed' } })
       expect(!changed.ok && changed.error.message).toContain(`${name} shows another key than before`)
@@ -102,7 +138,9 @@ describe.skipIf(!mayHaveHosts())('the system\'s ssh', () => {
     const hosts = startHosts(1, 1)
     const config = certified(hosts)
     const data = temporaryFolder()
-    expect(await run('cluster', 'create', 'one', '--nodes', '1', '--hosts', 'host1', '--ssh-config', config, '--data', data)).toMatchObject({ code: 0, stderr: '' })
+    expect(
+      await run('cluster', 'create', 'one', '--nodes', '1', '--hosts', 'host1', '--ssh-config', config, '--data', data),
+    ).toMatchObject({ code: 0, stderr: '' })
     const serve = await startServe(['--data', data])
     const client = clientOf(serve.url)
     const [info] = value(await client.call('clusters.list', {}))

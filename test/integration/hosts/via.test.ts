@@ -31,7 +31,10 @@ function placeForSockets(): () => readonly string[] {
   return () => readdirSync(folder).filter((each) => each.startsWith('quorate-tunnel-'))
 }
 
-const listening = ({ pid }: ServeProcess): readonly string[] => execFileSync('ss', ['-ltnpH'], { encoding: 'utf8' }).split('\n').filter((line) => line.includes(`pid=${pid},`))
+const listening = ({ pid }: ServeProcess): readonly string[] =>
+  execFileSync('ss', ['-ltnpH'], { encoding: 'utf8' })
+    .split('\n')
+    .filter((line) => line.includes(`pid=${pid},`))
 
 describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump hosts', () => {
   const scratch = mkdtempSync(path.join(os.tmpdir(), 'quorate-via-'))
@@ -51,13 +54,39 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
     const hosts = hostsBefore()
     const sockets = placeForSockets()
     const observe = (name: string, ...options: string[]) =>
-      run('observe', `etcds://${endpoint(name)}`, '--via', 'host1', '--ssh-config', hosts.config, '--ca', files.ca, '--cert', files.clientCertificate, '--key', files.clientKey, '--json', '--timeout', '30000', ...options)
-    const seen = await until('all members to be well', 90_000, () => observe(NAMES[0]).then((ended) => ended.code === 0 && ended))
+      run(
+        'observe',
+        `etcds://${endpoint(name)}`,
+        '--via',
+        'host1',
+        '--ssh-config',
+        hosts.config,
+        '--ca',
+        files.ca,
+        '--cert',
+        files.clientCertificate,
+        '--key',
+        files.clientKey,
+        '--json',
+        '--timeout',
+        '30000',
+        ...options,
+      )
+    const seen = await until('all members to be well', 90_000, () =>
+      observe(NAMES[0]).then((ended) => ended.code === 0 && ended),
+    )
     expect(seen).toMatchObject({ code: 0, stderr: '' })
-    const { nodes } = JSON.parse(seen.stdout) as { nodes: { path: string; reachability: string; endpoint: string; groups: { peers: { flow: string }[] }[] }[] }
-    expect(nodes.map((node) => [node.path, node.reachability, node.endpoint.split(':')[0]])).toEqual(Array(3).fill(['ssh', 'ok', NAMES[0]]))
+    const { nodes } = JSON.parse(seen.stdout) as {
+      nodes: { path: string; reachability: string; endpoint: string; groups: { peers: { flow: string }[] }[] }[]
+    }
+    expect(nodes.map((node) => [node.path, node.reachability, node.endpoint.split(':')[0]])).toEqual(
+      Array(3).fill(['ssh', 'ok', NAMES[0]]),
+    )
     // Only the leader's page of figures tells these.
-    expect(nodes.flatMap((node) => node.groups[0]?.peers ?? []).map(({ flow }) => flow)).toEqual(['replicate', 'replicate'])
+    expect(nodes.flatMap((node) => node.groups[0]?.peers ?? []).map(({ flow }) => flow)).toEqual([
+      'replicate',
+      'replicate',
+    ])
 
     const wrong = await observe(NAMES[1])
     expect(wrong.code).toBe(5)
@@ -75,12 +104,16 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
     const data = temporaryFolder()
     // Only the host's own processes are named.
     const traces = (): string => hosts.inside('host1', 'ss -ltuxnpH | grep -o "users:.*"; ls -A ~ /tmp')
-    const programs = (): readonly string[] => hosts.processes('host1').filter((each) => !/\[listener\]|<defunct>|ps -eo/.test(each))
+    const programs = (): readonly string[] =>
+      hosts.processes('host1').filter((each) => !/\[listener\]|<defunct>|ps -eo/.test(each))
     const untouched = traces()
     const serve = await startServe(['--data', data, '--no-sandbox-cluster'])
     const client = clientOf(serve.url)
     const target: Target = {
-      endpoints: [endpoint(NAMES[0])], auth: null, via: 'host1', sshConfig: hosts.config,
+      endpoints: [endpoint(NAMES[0])],
+      auth: null,
+      via: 'host1',
+      sshConfig: hosts.config,
       tls: { ca: files.ca, certificate: files.clientCertificate, key: files.clientKey, serverName: null },
     }
     const { id } = value(await client.call('engines.attach', { name: 'inside', target }))
@@ -88,7 +121,9 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
     expect(listening(serve)).toHaveLength(1)
 
     await etcd.addLearner('later')
-    await until('the new member to answer', TIMEOUT_MS, async () => (await momentOf(client, id)).observations.some((each) => each.name === 'later' && each.reachability === 'ok'))
+    await until('the new member to answer', TIMEOUT_MS, async () =>
+      (await momentOf(client, id)).observations.some((each) => each.name === 'later' && each.reachability === 'ok'),
+    )
     expect(sockets()).toHaveLength(4)
 
     hosts.act('freeze', 'jump2')
@@ -102,7 +137,9 @@ describe.skipIf(!mayHaveHosts() || !etcdInstalled())('an etcd behind two jump ho
     hosts.act('stop', 'jump2')
     await until('every member to be out of reach, for the jump host', TIMEOUT_MS, async () => {
       const { observations } = await momentOf(client, id)
-      return observations.every((each) => each.reachability === 'tunnel-down') && observations[0]?.reason?.includes('jump2')
+      return (
+        observations.every((each) => each.reachability === 'tunnel-down') && observations[0]?.reason?.includes('jump2')
+      )
     })
     hosts.act('start', 'jump2')
     await untilState(client, id, 'quorate', TIMEOUT_MS)

@@ -11,7 +11,11 @@ import { until } from '../support/until'
 
 describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
   let hosts: SshHosts
-  beforeAll(() => startSharedHosts(2, 1, (started) => { hosts = started }))
+  beforeAll(() =>
+    startSharedHosts(2, 1, (started) => {
+      hosts = started
+    }),
+  )
 
   /** The usual configuration with these changes, as a file. */
   function configWith(change: (text: string) => string): string {
@@ -35,7 +39,9 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
     const connection = value(await network.connect('host1'))
     expect(connection.transport).toBe('ssh')
     expect(await printed(connection, 'hostname')).toBe('host1\n')
-    expect(steps.map(({ text }) => text)).toContain("The system's own ssh connects, because of the server's algorithms (Handshake failed: no matching key exchange algorithm).")
+    expect(steps.map(({ text }) => text)).toContain(
+      "The system's own ssh connects, because of the server's algorithms (Handshake failed: no matching key exchange algorithm).",
+    )
     expect(steps.filter(({ code }) => code !== null)).toEqual([])
     steps.length = 0
     const closed = new Promise((resolve) => connection.onClose(resolve))
@@ -48,7 +54,12 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
 
   it('that takes a certificate which only the agent has is reached by ssh, and nobody is asked for a password', async () => {
     const agent = await agentWith(path.join(hosts.folder, 'id_certified'))
-    const config = configWith((all) => all.replace(/ {2}IdentityFile .*\n/, '').replace('IdentitiesOnly yes', 'IdentitiesOnly no').replace('IdentityAgent none', `IdentityAgent ${agent}`))
+    const config = configWith((all) =>
+      all
+        .replace(/ {2}IdentityFile .*\n/, '')
+        .replace('IdentitiesOnly yes', 'IdentitiesOnly no')
+        .replace('IdentityAgent none', `IdentityAgent ${agent}`),
+    )
     const { network, steps } = openWay(config)
     expect(await printed(value(await network.connect('host1')), 'hostname')).toBe('host1\n')
     expect(steps.map(({ text }) => text).join('\n')).toContain('because of a certificate in the agent (id_certified)')
@@ -60,11 +71,23 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
     appendFileSync(path.join(hosts.folder, 'authorized_keys'), readFileSync(`${second}.pub`))
     hosts.configure('host1', ['AuthenticationMethods publickey,publickey'])
     const first = path.join(hosts.folder, 'id_ed25519')
-    const { network, steps } = openWay(configWith((all) => all.replace(/( {2}IdentityFile .*\n)/, `$1  IdentityFile ${second}\n`)))
+    const { network, steps } = openWay(
+      configWith((all) => all.replace(/( {2}IdentityFile .*\n)/, `$1  IdentityFile ${second}\n`)),
+    )
     value(await network.connect('host1'))
-    expect(steps.filter(({ step }) => step === 'login').map(({ text }) => text).slice(-2)).toEqual([`The server accepted key ${first}, and asks for one more proof.`, expect.stringMatching(`with key ${second}\\.$`)])
+    expect(
+      steps
+        .filter(({ step }) => step === 'login')
+        .map(({ text }) => text)
+        .slice(-2),
+    ).toEqual([
+      `The server accepted key ${first}, and asks for one more proof.`,
+      expect.stringMatching(`with key ${second}\\.$`),
+    ])
     const alone = openWay(hosts.config)
-    expect(await alone.network.connect('host1')).toMatchObject({ error: { code: 'login-rejected', message: expect.stringContaining('asks for one more') as string } })
+    expect(await alone.network.connect('host1')).toMatchObject({
+      error: { code: 'login-rejected', message: expect.stringContaining('asks for one more') as string },
+    })
     hosts.configure('host1', [])
   })
 
@@ -72,7 +95,8 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
     const second = path.join(hosts.folder, 'second_host_key')
     execFileSync('ssh-keygen', ['-q', '-t', 'ecdsa', '-N', '', '-f', second])
     const known = path.join(hosts.folder, 'known_hosts')
-    const isKnown = (): boolean => readFileSync(known, 'utf8').includes(`host1 ${readFileSync(`${second}.pub`, 'utf8').split(' ', 2).join(' ')}`)
+    const isKnown = (): boolean =>
+      readFileSync(known, 'utf8').includes(`host1 ${readFileSync(`${second}.pub`, 'utf8').split(' ', 2).join(' ')}`)
     hosts.configure('host1', [`HostKey ${second}`])
     const config = configWith((all) => all.replace('UpdateHostKeys no', 'UpdateHostKeys yes'))
     value(await openWay(hosts.config).network.connect('host1'))
@@ -82,7 +106,9 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
     hosts.configure('host1', [`HostKey ${second}`, 'HostKeyAlgorithms ecdsa-sha2-nistp256'])
     const { network, steps } = openWay(hosts.config)
     value(await network.connect('host1'))
-    expect(steps.map(({ text }) => text)).toContain('curve25519-sha256 (not post-quantum), cipher aes256-gcm@openssh.com, host key ecdsa-sha2-nistp256')
+    expect(steps.map(({ text }) => text)).toContain(
+      'curve25519-sha256 (not post-quantum), cipher aes256-gcm@openssh.com, host key ecdsa-sha2-nistp256',
+    )
     hosts.configure('host1', [])
   })
 
@@ -91,7 +117,12 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
     for (const config of [hosts.config, certified(hosts)]) {
       const connection = value(await openWay(config).network.connect('host1'))
       const program = value(await connection.run('cat')).stream
-      const settings = { error: { code: 'refused', hint: expect.stringContaining('AllowTcpForwarding, PermitOpen and MaxSessions') as string } }
+      const settings = {
+        error: {
+          code: 'refused',
+          hint: expect.stringContaining('AllowTcpForwarding, PermitOpen and MaxSessions') as string,
+        },
+      }
       expect(await connection.run('hostname')).toMatchObject(settings)
       expect(await connection.dial({ host: '127.0.0.1', port: hosts.port })).toMatchObject(settings)
       program.end('to and fro')
@@ -101,30 +132,56 @@ describe.skipIf(!mayHaveHosts())('a host behind a jump host', () => {
   })
 
   it('gets no agent and no screen, whatever the configuration forwards', async () => {
-    const generous = (all: string): string => `ForwardAgent yes\nForwardX11 yes\nSendEnv LANG\n${all.replace('IdentityAgent none', `IdentityAgent ${path.join(hosts.folder, 'none')}`)}`
+    const generous = (all: string): string =>
+      `ForwardAgent yes\nForwardX11 yes\nSendEnv LANG\n${all.replace('IdentityAgent none', `IdentityAgent ${path.join(hosts.folder, 'none')}`)}`
     for (const config of [configWith(generous), certified(hosts, generous)]) {
       const { network } = openWay(config)
-      expect(await printed(value(await network.connect('host1')), 'echo "${SSH_AUTH_SOCK-none} ${DISPLAY-none}"')).toBe('none none\n')
+      expect(await printed(value(await network.connect('host1')), 'echo "${SSH_AUTH_SOCK-none} ${DISPLAY-none}"')).toBe(
+        'none none\n',
+      )
     }
   })
 
   it('is told from a mistyped name; a key file that is missing is named', async () => {
     const missing = path.join(hosts.folder, 'id_mistyped')
-    const refused = await run('ssh-debug', 'host1', '--ssh-config', configWith((all) => all.replace(/IdentityFile .*/, `IdentityFile ${missing}`)))
+    const refused = await run(
+      'ssh-debug',
+      'host1',
+      '--ssh-config',
+      configWith((all) => all.replace(/IdentityFile .*/, `IdentityFile ${missing}`)),
+    )
     expect(refused).toMatchObject({ code: 5 })
     expect(refused.stdout).toMatch(/^jump1\n[^]*✗ login {9}jump1 did not let/)
     expect(refused.stdout).toContain(`${missing} does not exist.`)
     const mistyped = await run('ssh-debug', 'hots1', '--ssh-config', hosts.config, '--json')
     expect(mistyped).toMatchObject({ code: 3 })
-    expect(JSON.parse(mistyped.stdout)).toMatchObject({ ok: false, hops: [{ host: 'hots1', steps: [{ step: 'name', ok: true }, { step: 'connection', hint: expect.stringContaining('Your SSH configuration has no host hots1') as string }] }] })
+    expect(JSON.parse(mistyped.stdout)).toMatchObject({
+      ok: false,
+      hops: [
+        {
+          host: 'hots1',
+          steps: [
+            { step: 'name', ok: true },
+            { step: 'connection', hint: expect.stringContaining('Your SSH configuration has no host hots1') as string },
+          ],
+        },
+      ],
+    })
   })
 
   it('is debugged hop by hop', async () => {
     const { code, stdout } = await run('ssh-debug', 'host1', '--ssh-config', hosts.config, '--json')
     expect(code).toBe(0)
-    const { ok, transport, hops } = JSON.parse(stdout) as { ok: boolean; transport: string; hops: { host: string; steps: { step: string; ok: boolean }[] }[] }
+    const { ok, transport, hops } = JSON.parse(stdout) as {
+      ok: boolean
+      transport: string
+      hops: { host: string; steps: { step: string; ok: boolean }[] }[]
+    }
     expect({ ok, transport }).toEqual({ ok: true, transport: 'ssh2' })
     const way = ['name', 'connection', 'greeting', 'host-key', 'key-exchange', 'login']
-    expect(hops.map(({ host, steps }) => [host, ...steps.map(({ step }) => step)])).toEqual([['jump1', ...way], ['host1', ...way, 'channel']])
+    expect(hops.map(({ host, steps }) => [host, ...steps.map(({ step }) => step)])).toEqual([
+      ['jump1', ...way],
+      ['host1', ...way, 'channel'],
+    ])
   })
 })

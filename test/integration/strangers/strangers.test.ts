@@ -24,10 +24,16 @@ const SHARE_MIN = 0.8
 const DOUBT_SECONDS = 60
 
 let stranger = ''
-beforeAll(async () => { stranger = await buildStranger() })
+beforeAll(async () => {
+  stranger = await buildStranger()
+})
 
 /** What another user may run: root becomes one, everybody else stays who they are. */
-function foreignProgram(): { readonly node: string; readonly script: string; readonly as: { readonly uid?: number; readonly gid?: number } } {
+function foreignProgram(): {
+  readonly node: string
+  readonly script: string
+  readonly as: { readonly uid?: number; readonly gid?: number }
+} {
   const folder = temporaryFolder()
   fs.chmodSync(folder, 0o755)
   const script = path.join(folder, 'stranger.mjs')
@@ -42,54 +48,74 @@ function foreignProgram(): { readonly node: string; readonly script: string; rea
 
 function launch(argv: readonly string[], { node, as }: ReturnType<typeof foreignProgram>): ChildProcess {
   const child = spawn(node, argv, { ...as, cwd: os.tmpdir(), stdio: ['pipe', 'pipe', 'inherit'] })
-  onTestFinished(() => { child.kill('SIGKILL') })
+  onTestFinished(() => {
+    child.kill('SIGKILL')
+  })
   return child
 }
 
-const LISTENER = 'for (const port of process.argv.slice(1)) net.createServer((socket) => socket.on("error", () => {}).resume()).listen(port, "127.0.0.1"); process.stdin.resume().on("end", () => process.exit())'
+const LISTENER =
+  'for (const port of process.argv.slice(1)) net.createServer((socket) => socket.on("error", () => {}).resume()).listen(port, "127.0.0.1"); process.stdin.resume().on("end", () => process.exit())'
 
-test.each<[ProtocolName, number]>([['raft', 3], ['paxos', 3], ['pbft', 4]])('%s: strangers are told nothing, change nothing, and cost little', async (protocol, size) => {
-  const cluster = await testCluster(size, { protocol, timing: CALM_TIMING })
-  const { writers } = await writersOn(cluster)
-  await progress(writers, 100)
-  const before = await waitForLeader(cluster)
-  const program = foreignProgram()
-  const elsewhere = await freePorts(size)
-  launch(['-e', LISTENER, ...elsewhere.map(String)], program)
-  const members = cluster.plan.members.map(({ nodeId }) => nodeId)
-  /** Writes that were acknowledged while a stranger was busy at these ports. */
-  const during = async (ports: readonly number[]): Promise<number> => {
-    const child = launch([program.script, JSON.stringify({ ports, members, perSecond: RATE })], program)
-    let said = ''
-    child.stdout?.on('data', (chunk: Buffer) => { said += chunk.toString() })
-    const ended = new Promise((resolve) => { child.once('close', resolve) })
-    const begun = total(writers)
-    await new Promise((resolve) => { setTimeout(resolve, (SECONDS * 1000) / (2 * ROUNDS)) })
-    const written = total(writers) - begun
-    child.stdin?.end()
-    await ended
-    expect(JSON.parse(said)).toMatchObject({ told: [] })
-    return written
-  }
-  const writes = { cluster: 0, elsewhere: 0 }
-  /** How many reigns ended in whose turn: a stalled machine ends one too, wherever the strangers are. */
-  const ended = { cluster: 0, elsewhere: 0 }
-  let reign = before.term
-  const endMs = performance.now() + DOUBT_SECONDS * 1000
-  const isInDoubt = (): boolean => writes.cluster < writes.elsewhere * SHARE_MIN && performance.now() < endMs
-  for (let round = 0; round === 0 || round % (2 * ROUNDS) !== 0 || isInDoubt(); round += 1) {
-    // Neither is always the later one, which meets the larger state.
-    const where = round % 4 === 0 || round % 4 === 3 ? 'elsewhere' : 'cluster'
-    writes[where] += await during(where === 'elsewhere' ? elsewhere : cluster.plan.members.map(({ port }) => port))
-    const { term } = await waitForLeader(cluster)
-    if (term !== reign) ended[where] += 1
-    reign = term
-  }
-  console.log(`${protocol}: with strangers at the cluster ${writes.cluster} writes and ${ended.cluster} reigns ended, with strangers elsewhere ${writes.elsewhere} and ${ended.elsewhere}`)
-  expect(writes.cluster).toBeGreaterThanOrEqual(writes.elsewhere * SHARE_MIN)
-  expect(cluster.running.size).toBe(size)
-  const after = await cluster.observeAll()
-  for (const observation of after) expect(reignOf(observation)).toMatchObject({ leaderId: before.nodeId, term: before.term })
-  expect(after.every(({ extras }) => Number(extras['strangersRefused']) > 0)).toBe(true)
-  await expectSound(cluster, writers)
-}, (SECONDS + 280) * 1000)
+test.each<[ProtocolName, number]>([
+  ['raft', 3],
+  ['paxos', 3],
+  ['pbft', 4],
+])(
+  '%s: strangers are told nothing, change nothing, and cost little',
+  async (protocol, size) => {
+    const cluster = await testCluster(size, { protocol, timing: CALM_TIMING })
+    const { writers } = await writersOn(cluster)
+    await progress(writers, 100)
+    const before = await waitForLeader(cluster)
+    const program = foreignProgram()
+    const elsewhere = await freePorts(size)
+    launch(['-e', LISTENER, ...elsewhere.map(String)], program)
+    const members = cluster.plan.members.map(({ nodeId }) => nodeId)
+    /** Writes that were acknowledged while a stranger was busy at these ports. */
+    const during = async (ports: readonly number[]): Promise<number> => {
+      const child = launch([program.script, JSON.stringify({ ports, members, perSecond: RATE })], program)
+      let said = ''
+      child.stdout?.on('data', (chunk: Buffer) => {
+        said += chunk.toString()
+      })
+      const ended = new Promise((resolve) => {
+        child.once('close', resolve)
+      })
+      const begun = total(writers)
+      await new Promise((resolve) => {
+        setTimeout(resolve, (SECONDS * 1000) / (2 * ROUNDS))
+      })
+      const written = total(writers) - begun
+      child.stdin?.end()
+      await ended
+      expect(JSON.parse(said)).toMatchObject({ told: [] })
+      return written
+    }
+    const writes = { cluster: 0, elsewhere: 0 }
+    /** How many reigns ended in whose turn: a stalled machine ends one too, wherever the strangers are. */
+    const ended = { cluster: 0, elsewhere: 0 }
+    let reign = before.term
+    const endMs = performance.now() + DOUBT_SECONDS * 1000
+    const isInDoubt = (): boolean => writes.cluster < writes.elsewhere * SHARE_MIN && performance.now() < endMs
+    for (let round = 0; round === 0 || round % (2 * ROUNDS) !== 0 || isInDoubt(); round += 1) {
+      // Neither is always the later one, which meets the larger state.
+      const where = round % 4 === 0 || round % 4 === 3 ? 'elsewhere' : 'cluster'
+      writes[where] += await during(where === 'elsewhere' ? elsewhere : cluster.plan.members.map(({ port }) => port))
+      const { term } = await waitForLeader(cluster)
+      if (term !== reign) ended[where] += 1
+      reign = term
+    }
+    console.log(
+      `${protocol}: with strangers at the cluster ${writes.cluster} writes and ${ended.cluster} reigns ended, with strangers elsewhere ${writes.elsewhere} and ${ended.elsewhere}`,
+    )
+    expect(writes.cluster).toBeGreaterThanOrEqual(writes.elsewhere * SHARE_MIN)
+    expect(cluster.running.size).toBe(size)
+    const after = await cluster.observeAll()
+    for (const observation of after)
+      expect(reignOf(observation)).toMatchObject({ leaderId: before.nodeId, term: before.term })
+    expect(after.every(({ extras }) => Number(extras['strangersRefused']) > 0)).toBe(true)
+    await expectSound(cluster, writers)
+  },
+  (SECONDS + 280) * 1000,
+)

@@ -6,17 +6,32 @@ const root = path.resolve(import.meta.dirname, '../../..')
 
 /** Bundles the node process with one of our planted bugs in it, into one file, and gives its path. */
 export const buildPlantedAgent = (bug: string): Promise<string> =>
-  bundle(path.join(root, 'out/test-agent-planted', bug), 'test/integration/support/planted-agent.ts', { define: { __BUG__: JSON.stringify(bug) }, plugins: [plantedBugs()] })
+  bundle(path.join(root, 'out/test-agent-planted', bug), 'test/integration/support/planted-agent.ts', {
+    define: { __BUG__: JSON.stringify(bug) },
+    plugins: [plantedBugs()],
+  })
 
 /** What tries to get into a cluster without a key. */
-export const buildStranger = async (): Promise<string> => bundle(path.join(root, 'out/test-stranger'), 'test/integration/strangers/stranger.ts')
+export const buildStranger = async (): Promise<string> =>
+  bundle(path.join(root, 'out/test-stranger'), 'test/integration/strangers/stranger.ts')
 
-async function bundle(folder: string, entry: string, more: Pick<InlineConfig, 'define' | 'plugins'> = {}): Promise<string> {
+async function bundle(
+  folder: string,
+  entry: string,
+  more: Pick<InlineConfig, 'define' | 'plugins'> = {},
+): Promise<string> {
   await build({
-    configFile: false, root, logLevel: 'error', ...more,
+    configFile: false,
+    root,
+    logLevel: 'error',
+    ...more,
     ssr: { noExternal: true },
     build: {
-      ssr: true, target: 'node20', outDir: folder, emptyOutDir: false, minify: false,
+      ssr: true,
+      target: 'node20',
+      outDir: folder,
+      emptyOutDir: false,
+      minify: false,
       rollupOptions: {
         input: { agent: path.join(root, entry) },
         output: { entryFileNames: '[name].mjs', format: 'es' },

@@ -26,7 +26,11 @@ export class AgentProcess {
 
   constructor(bundle: string, nodeArguments: readonly string[] = []) {
     this.child = spawn(process.execPath, [...nodeArguments, bundle], { stdio: ['pipe', 'pipe', 'inherit'] })
-    this.exited = new Promise((resolve) => { this.child.once('exit', (code, signal) => { resolve({ code, signal }) }) })
+    this.exited = new Promise((resolve) => {
+      this.child.once('exit', (code, signal) => {
+        resolve({ code, signal })
+      })
+    })
     let rest = ''
     const stdout = present(this.child.stdout, 'standard output is a pipe')
     stdout.setEncoding('utf8')
@@ -35,7 +39,9 @@ export class AgentProcess {
       rest = lines.pop() ?? ''
       for (const line of lines) this.receive(fromJson(line) as FromAgent)
     })
-    present(this.child.stdin, 'standard input is a pipe').on('error', () => { /* it has ended */ })
+    present(this.child.stdin, 'standard input is a pipe').on('error', () => {
+      /* it has ended */
+    })
   }
 
   send(message: ToAgent): void {
@@ -64,7 +70,9 @@ export class AgentProcess {
         resolve(picked)
       }
       this.listeners.add(listener)
-      void this.exited.then((exit) => { reject(new Error(`the agent ended first: ${toJson(exit)}, ${toJson(this.failure())}`)) })
+      void this.exited.then((exit) => {
+        reject(new Error(`the agent ended first: ${toJson(exit)}, ${toJson(this.failure())}`))
+      })
     })
   }
 
@@ -83,10 +91,14 @@ export class AgentProcess {
   async observe(): Promise<NodeObservation> {
     const id = this.nextId++
     this.send({ kind: 'observe', id })
-    const answer = this.message((message) => (message.kind === 'observation' && message.id === id ? message.observation : undefined))
+    const answer = this.message((message) =>
+      message.kind === 'observation' && message.id === id ? message.observation : undefined,
+    )
     let timer: NodeJS.Timeout | undefined
     const late = new Promise<never>((_resolve, reject) => {
-      timer = setTimeout(() => { reject(new Error('a node that runs did not answer')) }, OBSERVE_TIMEOUT_MS)
+      timer = setTimeout(() => {
+        reject(new Error('a node that runs did not answer'))
+      }, OBSERVE_TIMEOUT_MS)
     })
     try {
       return await Promise.race([answer, late])
@@ -98,7 +110,9 @@ export class AgentProcess {
   async control(control: Control): Promise<ControlOutcome> {
     const id = this.nextId++
     this.send({ kind: 'control', id, control })
-    return this.message((message) => (message.kind === 'control-outcome' && message.id === id ? message.outcome : undefined))
+    return this.message((message) =>
+      message.kind === 'control-outcome' && message.id === id ? message.outcome : undefined,
+    )
   }
 
   kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<Exit> {
@@ -132,16 +146,33 @@ export interface ClusterPlan {
 }
 
 export const nodeStart = (plan: ClusterPlan, nodeId: string): NodeStart => {
-  const self = present(plan.members.find((member) => member.nodeId === nodeId), 'a member')
+  const self = present(
+    plan.members.find((member) => member.nodeId === nodeId),
+    'a member',
+  )
   return {
-    kind: 'start-node', clusterId: plan.clusterId, nodeId, directory: plan.directoryOf(nodeId), credentialsFile: path.join(plan.folder, plan.clusterId, nodeId, CREDENTIALS_FILE), hasLived: false,
-    listen: { host: self.host, port: self.port }, members: plan.members, protocol: plan.protocol ?? 'raft',
-    options: plan.options ?? {}, forced: null, keys: plan.keys?.(nodeId) ?? null, timing: plan.timing ?? TIMING,
+    kind: 'start-node',
+    clusterId: plan.clusterId,
+    nodeId,
+    directory: plan.directoryOf(nodeId),
+    credentialsFile: path.join(plan.folder, plan.clusterId, nodeId, CREDENTIALS_FILE),
+    hasLived: false,
+    listen: { host: self.host, port: self.port },
+    members: plan.members,
+    protocol: plan.protocol ?? 'raft',
+    options: plan.options ?? {},
+    forced: null,
+    keys: plan.keys?.(nodeId) ?? null,
+    timing: plan.timing ?? TIMING,
   }
 }
 
 /** The folders of a cluster and of its members, with everybody's credentials. */
-export async function makeClusterFolders(folder: string, clusterId: string, members: readonly MemberAddress[]): Promise<{ readonly home: Folder; readonly folders: readonly MemberFolder[] }> {
+export async function makeClusterFolders(
+  folder: string,
+  clusterId: string,
+  members: readonly MemberAddress[],
+): Promise<{ readonly home: Folder; readonly folders: readonly MemberFolder[] }> {
   const home = localFolder(path.join(folder, clusterId))
   const folders = members.map(({ nodeId }) => ({ nodeId, folder: localFolder(home.path(nodeId)) }))
   const made = await makeCredentials(home, clusterId, folders)
@@ -150,7 +181,8 @@ export async function makeClusterFolders(folder: string, clusterId: string, memb
 }
 
 type Place = Pick<ClusterPlan, 'folder' | 'clusterId'>
-export const clientCredentialsFile = ({ folder, clusterId }: Place): string => path.join(folder, clusterId, CREDENTIALS_FILE)
+export const clientCredentialsFile = ({ folder, clusterId }: Place): string =>
+  path.join(folder, clusterId, CREDENTIALS_FILE)
 export const clientCredentials = (place: Place): Credentials => credentialsIn(clientCredentialsFile(place))
 
 export function credentialsIn(file: string): Credentials {
@@ -175,7 +207,9 @@ export class ProcessCluster {
   launch(nodeId: string): AgentProcess {
     const agent = new AgentProcess(this.bundle, this.nodeArguments(nodeId))
     this.running.set(nodeId, agent)
-    void agent.exited.then(() => { if (this.running.get(nodeId) === agent) this.running.delete(nodeId) })
+    void agent.exited.then(() => {
+      if (this.running.get(nodeId) === agent) this.running.delete(nodeId)
+    })
     agent.send(nodeStart(this.plan, nodeId))
     return agent
   }
@@ -206,7 +240,10 @@ export class ProcessCluster {
     for (const [nodeId, agent] of this.running) {
       const own = sides.find((side) => side.includes(nodeId)) ?? []
       const rules = this.plan.members.flatMap(({ nodeId: to }): LinkRule[] =>
-        to === nodeId || own.includes(to) ? [] : [{ to, cut: true, latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax: null }])
+        to === nodeId || own.includes(to)
+          ? []
+          : [{ to, cut: true, latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax: null }],
+      )
       agent.send({ kind: 'link-rules', rules })
     }
   }

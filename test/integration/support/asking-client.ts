@@ -1,6 +1,6 @@
 /**
- * A client that asks a real cluster for everything its state machine can do, one thing at a time, and writes down what it asked and was
- * told. It draws its questions as the clients of the simulator do, so that one judge serves both.
+ * A client that asks a real cluster for everything its state machine can do, one thing at a time, and writes down what
+ * it asked and was told. It draws its questions as the clients of the simulator do, so that one judge serves both.
  */
 import { seededRandom, type Random } from '../../../src/core/base'
 import type { HistoryRecorder } from '../../../src/core/checker'
@@ -13,11 +13,17 @@ import { drawAsk, meaningOf, type Ask, type Memory } from '../../../src/sim/work
 const WRITE_TIMEOUT_MS = 1_500
 /** ... and so that reads which a paused member finds on waking were asked after others had gone on without it. */
 const READ_TIMEOUT_MS = 300
-/** Both grow by at most this factor while no answer comes: clients that give up sooner than a busy machine can answer only keep it busy. */
+/**
+ * Both grow by at most this factor while no answer comes: clients that give up sooner than a busy machine can answer
+ * only keep it busy.
+ */
 const PATIENCE_MAX = 16
 const SESSION_TIMEOUT_MS = 30_000
 
-type Told = { readonly kind: 'ok'; readonly reply: Uint8Array; readonly repeated: boolean } | { readonly kind: 'failed' } | { readonly kind: 'unknown' }
+type Told =
+  | { readonly kind: 'ok'; readonly reply: Uint8Array; readonly repeated: boolean }
+  | { readonly kind: 'failed' }
+  | { readonly kind: 'unknown' }
 
 export class AskingClient {
   /** Answers that make no sense for what was asked. */
@@ -52,8 +58,8 @@ export class AskingClient {
   }
 
   /**
-   * A life ends where an outcome stays unknown: what comes after it is asked by a process of another name, in a session of its own, as
-   * the old one may hold locks that it does not know of.
+   * A life ends where an outcome stays unknown: what comes after it is asked by a process of another name, in a session
+   * of its own, as the old one may hold locks that it does not know of.
    */
   private async run(): Promise<void> {
     let written = 0
@@ -66,13 +72,13 @@ export class AskingClient {
         const ask = drawAsk(this.random, this.plan, this.index, memory)
         if (!(await this.ask(process, clientId, sequence, ask, memory))) break
       }
-      ({ written } = memory)
+      ;({ written } = memory)
     }
   }
 
   /**
-   * It keeps itself alive for as long as the client, also when its life here is over: the model of locks knows of no lock that is taken
-   * from who has it.
+   * It keeps itself alive for as long as the client, also when its life here is over: the model of locks knows of no
+   * lock that is taken from who has it.
    */
   private session(): Promise<string | null> {
     return new Promise((resolve) => {
@@ -87,7 +93,10 @@ export class AskingClient {
     const operation = this.recorder.invoke(process, ask.f, ask.key, ask.value, performance.now())
     const told = await this.tell(clientId, sequence, ask)
     this.patience = told.kind === 'ok' ? Math.max(1, this.patience * 0.8) : Math.min(PATIENCE_MAX, this.patience * 2)
-    const complete = (type: 'ok' | 'fail' | 'info', value: Parameters<HistoryRecorder['complete']>[2] = null): boolean => {
+    const complete = (
+      type: 'ok' | 'fail' | 'info',
+      value: Parameters<HistoryRecorder['complete']>[2] = null,
+    ): boolean => {
       this.recorder.complete(operation, type, value, performance.now())
       return type !== 'info'
     }
@@ -98,8 +107,11 @@ export class AskingClient {
     if (told.kind === 'failed') return complete('fail')
     this.answered += 1
     const meaning = meaningOf(ask, told.reply, memory)
-    if (meaning.kind === 'ok' || meaning.kind === 'fail') return complete(meaning.kind, meaning.kind === 'ok' ? meaning.value : null)
-    this.problems.push(`${process} asked for ${ask.f} ${ask.key} and was told: ${meaning.kind === 'broken' ? meaning.reply : meaning.kind}`)
+    if (meaning.kind === 'ok' || meaning.kind === 'fail')
+      return complete(meaning.kind, meaning.kind === 'ok' ? meaning.value : null)
+    this.problems.push(
+      `${process} asked for ${ask.f} ${ask.key} and was told: ${meaning.kind === 'broken' ? meaning.reply : meaning.kind}`,
+    )
     return complete('info')
   }
 
@@ -107,7 +119,8 @@ export class AskingClient {
     const { operation, query } = ask
     const deadlineMs = this.cluster.nowMs() + this.patience * (query === null ? WRITE_TIMEOUT_MS : READ_TIMEOUT_MS)
     return new Promise((done) => {
-      if (query !== null) this.cluster.run({ kind: 'read', payload: encodeQuery(query), repeatable: true, deadlineMs, done })
+      if (query !== null)
+        this.cluster.run({ kind: 'read', payload: encodeQuery(query), repeatable: true, deadlineMs, done })
       else if (operation !== null) {
         const payload = encodeCommand({ kind: 'operate', clientId, sequence, lowestOutstanding: sequence, operation })
         this.cluster.run({ kind: 'propose', payload, repeatable: true, deadlineMs, done })

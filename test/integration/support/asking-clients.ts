@@ -13,8 +13,18 @@ const CLIENTS = 6
 const PROGRESS_TIMEOUT_MS = 60_000
 
 const WORKLOAD: WorkloadPlan = {
-  clients: CLIENTS, operationsPerSecond: 0, mix: { register: 3, kv: 2, queue: 2, lock: 1, counter: 1 }, readShare: 0.4, reads: 'leader', keys: 3, valueBytes: 24,
-  deleteShare: 0.15, waitShare: 0, closeShare: 0, sessionsMax: 4096, timeoutMs: 0,
+  clients: CLIENTS,
+  operationsPerSecond: 0,
+  mix: { register: 3, kv: 2, queue: 2, lock: 1, counter: 1 },
+  readShare: 0.4,
+  reads: 'leader',
+  keys: 3,
+  valueBytes: 24,
+  deleteShare: 0.15,
+  waitShare: 0,
+  closeShare: 0,
+  sessionsMax: 4096,
+  timeoutMs: 0,
 }
 
 /** Everything that the clients did and were told. */
@@ -32,7 +42,9 @@ export class AskingClients {
   constructor(seed: number, connect: (index: number) => OperationClient) {
     this.all = Array.from({ length: CLIENTS }, (_, i) => {
       const connection = connect(i)
-      onTestFinished(() => { connection.close() })
+      onTestFinished(() => {
+        connection.close()
+      })
       return new AskingClient(i, connection, this.recorder, WORKLOAD, seed)
     })
     for (const client of this.all) client.start()
@@ -47,15 +59,23 @@ export class AskingClients {
 
   async end(): Promise<Asked> {
     await Promise.all(this.all.map((client) => client.stop()))
-    return { history: this.recorder.history(), problems: this.all.flatMap(({ problems }) => problems), unknown: this.all.reduce((sum, client) => sum + client.unknown, 0) }
+    return {
+      history: this.recorder.history(),
+      problems: this.all.flatMap(({ problems }) => problems),
+      unknown: this.all.reduce((sum, client) => sum + client.unknown, 0),
+    }
   }
 }
 
-/** One order of all operations explains every answer. `told` says what was done to the cluster meanwhile, and with which seed. */
+/**
+ * One order of all operations explains every answer. `told` says what was done to the cluster meanwhile, and with which
+ * seed.
+ */
 export function expectLinearizable(name: string, { history, problems, unknown }: Asked, told: string): void {
   expect(problems, told).toEqual([])
   const { verdict, broken } = judge(history)
-  if (verdict !== 'linearizable') throw new Error(`${broken?.message ?? verdict}\n${told}\nthe histories: ${keep(name, history)}`)
+  if (verdict !== 'linearizable')
+    throw new Error(`${broken?.message ?? verdict}\n${told}\nthe histories: ${keep(name, history)}`)
   console.log(`${name}: ${history.operations.length} operations, ${unknown} of unknown outcome, linearizable; ${told}`)
 }
 
@@ -64,11 +84,28 @@ function keep(name: string, { operations }: History): string {
   const folder = path.resolve('test-results/histories', name)
   fs.mkdirSync(folder, { recursive: true })
   for (const model of ['register', 'kv', 'queue', 'lock']) {
-    const events = operations.filter(({ key }) => typeof key === 'string' && key.startsWith(model.charAt(0))).flatMap(({ process, f, key, input, output, outcome, invoked, completed }) => [
-      { at: invoked, process, type: 'invoke', f, key, value: input },
-      ...(outcome === 'unknown' ? [] : [{ at: completed, process, type: outcome, f, key, value: outcome === 'ok' && output !== null ? output : input }]),
-    ]).sort((one, other) => one.at - other.at)
-    fs.writeFileSync(path.join(folder, `${model}.ndjson`), events.map(({ at: _at, ...event }) => `${JSON.stringify(event)}\n`).join(''))
+    const events = operations
+      .filter(({ key }) => typeof key === 'string' && key.startsWith(model.charAt(0)))
+      .flatMap(({ process, f, key, input, output, outcome, invoked, completed }) => [
+        { at: invoked, process, type: 'invoke', f, key, value: input },
+        ...(outcome === 'unknown'
+          ? []
+          : [
+              {
+                at: completed,
+                process,
+                type: outcome,
+                f,
+                key,
+                value: outcome === 'ok' && output !== null ? output : input,
+              },
+            ]),
+      ])
+      .sort((one, other) => one.at - other.at)
+    fs.writeFileSync(
+      path.join(folder, `${model}.ndjson`),
+      events.map(({ at: _at, ...event }) => `${JSON.stringify(event)}\n`).join(''),
+    )
   }
   return folder
 }

@@ -28,19 +28,47 @@ export default async function setup(project: TestProject): Promise<() => void> {
   const rendererDirectory = path.join(directory, 'out', 'renderer')
   const isPackage = (id: string): boolean => !id.startsWith('.') && !path.isAbsolute(id)
   await build([
-    { input: { agent: path.join(root, 'src/runtime/agent/main.ts') }, platform: 'node', external: (id) => isPackage(id) && !id.startsWith('valibot'), output: { dir: main, format: 'es', entryFileNames: '[name].js' } },
+    {
+      input: { agent: path.join(root, 'src/runtime/agent/main.ts') },
+      platform: 'node',
+      external: (id) => isPackage(id) && !id.startsWith('valibot'),
+      output: { dir: main, format: 'es', entryFileNames: '[name].js' },
+    },
     ...['main', 'entrance'].map((name) => ({
-      input: { [name === 'main' ? 'keeper' : name]: path.join(root, `src/main/console/hosts/remote/${name}.ts`) }, platform: 'node' as const,
-      external: (id: string) => isPackage(id) && !id.startsWith('valibot'), output: { dir: main, format: 'es' as const, entryFileNames: '[name].js' },
+      input: { [name === 'main' ? 'keeper' : name]: path.join(root, `src/main/console/hosts/remote/${name}.ts`) },
+      platform: 'node' as const,
+      external: (id: string) => isPackage(id) && !id.startsWith('valibot'),
+      output: { dir: main, format: 'es' as const, entryFileNames: '[name].js' },
     })),
-    { input: { cli: path.join(root, 'src/main/cli/main.ts') }, platform: 'node', external: isPackage, output: { dir: main, format: 'es', entryFileNames: '[name].js' } },
-    { input: { serve: path.join(root, 'src/main/serve/main.ts') }, platform: 'node', external: isPackage, output: { dir: main, format: 'es', entryFileNames: '[name].js' } },
+    {
+      input: { cli: path.join(root, 'src/main/cli/main.ts') },
+      platform: 'node',
+      external: isPackage,
+      output: { dir: main, format: 'es', entryFileNames: '[name].js' },
+    },
+    {
+      input: { serve: path.join(root, 'src/main/serve/main.ts') },
+      platform: 'node',
+      external: isPackage,
+      output: { dir: main, format: 'es', entryFileNames: '[name].js' },
+    },
   ])
   mkdirSync(rendererDirectory, { recursive: true })
-  writeFileSync(path.join(rendererDirectory, 'index.html'), '<!doctype html><html><head><title>Quorate</title></head><body></body></html>')
+  writeFileSync(
+    path.join(rendererDirectory, 'index.html'),
+    '<!doctype html><html><head><title>Quorate</title></head><body></body></html>',
+  )
   writeFileSync(path.join(directory, 'package.json'), '{"type":"module","version":"0.0.0-test"}')
   symlinkSync(path.join(root, 'node_modules'), path.join(directory, 'node_modules'))
   const entry = (name: string): string => path.join(main, `${name}.js`)
-  project.provide('built', { directory, rendererDirectory, agentEntry: entry('agent'), serveEntry: entry('serve'), cliEntry: entry('cli') })
-  return () => { rmSync(directory, { recursive: true, force: true }) }
+  project.provide('built', {
+    directory,
+    rendererDirectory,
+    agentEntry: entry('agent'),
+    serveEntry: entry('serve'),
+    cliEntry: entry('cli'),
+  })
+  return () => {
+    rmSync(directory, { recursive: true, force: true })
+  }
 }

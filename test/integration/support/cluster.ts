@@ -4,7 +4,12 @@ import type { NodeStart, SigningKeys } from '../../../src/contract/agent'
 import type { ProtocolOptions } from '../../../src/core/protocols'
 import type { ProtocolName } from '../../../src/core/machine'
 import { isUnknown, type NodeObservation } from '../../../src/core/observation'
-import { CLIENT_KEY_FILE, makeSigningKeys, SIGNING_KEY_FILE, type PublicKeys } from '../../../src/main/console/sandbox/credentials'
+import {
+  CLIENT_KEY_FILE,
+  makeSigningKeys,
+  SIGNING_KEY_FILE,
+  type PublicKeys,
+} from '../../../src/main/console/sandbox/credentials'
 import { commandSigner, readPrivateKey, type SignCommand } from '../../../src/runtime/signer'
 import { built } from './built'
 import { makeClusterFolders, ProcessCluster, type ClusterPlan } from './agent-process'
@@ -25,22 +30,49 @@ export interface TestClusterOptions {
 const CLUSTER_ID = 'test-cluster'
 
 /** A running cluster for the test that runs, in a folder of its own; its processes end with the test. */
-export async function testCluster(size: number, { agentEntry = built.agentEntry, folder = temporaryFolder(), protocol = 'raft', options = {}, timing, areCommandsSigned = true }: TestClusterOptions = {}): Promise<ProcessCluster> {
+export async function testCluster(
+  size: number,
+  {
+    agentEntry = built.agentEntry,
+    folder = temporaryFolder(),
+    protocol = 'raft',
+    options = {},
+    timing,
+    areCommandsSigned = true,
+  }: TestClusterOptions = {},
+): Promise<ProcessCluster> {
   const ports = await freePorts(size)
   const members = ports.map((port, index) => ({ nodeId: `n${index + 1}`, host: '127.0.0.1', port }))
   const { home, folders } = await makeClusterFolders(folder, CLUSTER_ID, members)
   const made = protocol === 'pbft' ? await makeSigningKeys(home, folders) : null
   if (made !== null && !made.ok) throw new Error(made.error.message)
   const keys = made === null ? {} : keysIn(home.path(), made.value, areCommandsSigned)
-  const plan: ClusterPlan = { clusterId: CLUSTER_ID, folder, members, protocol, options, ...(timing === undefined ? {} : { timing }), directoryOf: (nodeId) => path.join(folder, CLUSTER_ID, nodeId), ...keys }
+  const plan: ClusterPlan = {
+    clusterId: CLUSTER_ID,
+    folder,
+    members,
+    protocol,
+    options,
+    ...(timing === undefined ? {} : { timing }),
+    directoryOf: (nodeId) => path.join(folder, CLUSTER_ID, nodeId),
+    ...keys,
+  }
   const cluster = new ProcessCluster(agentEntry, plan)
   onTestFinished(() => cluster.killAll())
   await cluster.startAll()
   return cluster
 }
 
-function keysIn(home: string, { publicKeys, clientKey }: PublicKeys, areCommandsSigned: boolean): Pick<ClusterPlan, 'keys' | 'signCommand'> {
-  const keys = (nodeId: string): SigningKeys => ({ privateKeyFile: path.join(home, nodeId, SIGNING_KEY_FILE), publicKeys, ...(areCommandsSigned ? { clientKey } : {}) })
+function keysIn(
+  home: string,
+  { publicKeys, clientKey }: PublicKeys,
+  areCommandsSigned: boolean,
+): Pick<ClusterPlan, 'keys' | 'signCommand'> {
+  const keys = (nodeId: string): SigningKeys => ({
+    privateKeyFile: path.join(home, nodeId, SIGNING_KEY_FILE),
+    publicKeys,
+    ...(areCommandsSigned ? { clientKey } : {}),
+  })
   return areCommandsSigned ? { keys, signCommand: signerIn(path.join(home, CLIENT_KEY_FILE)) } : { keys }
 }
 
@@ -55,16 +87,29 @@ export interface Reign {
   readonly term: number
 }
 
-export function reignOf(observation: NodeObservation): { readonly role: string; readonly term: number; readonly leaderId: string | null } {
+export function reignOf(observation: NodeObservation): {
+  readonly role: string
+  readonly term: number
+  readonly leaderId: string | null
+} {
   const [group] = observation.groups
-  if (group === undefined || isUnknown(group.role) || isUnknown(group.fence) || isUnknown(group.leaderId)) throw new Error('a node knows its own role')
+  if (group === undefined || isUnknown(group.role) || isUnknown(group.fence) || isUnknown(group.leaderId))
+    throw new Error('a node knows its own role')
   return { role: group.role, term: Number(group.fence.value), leaderId: group.leaderId }
 }
 
 export function leaderAmong(observations: readonly NodeObservation[], afterTerm = -1): Reign | undefined {
   const reigns = observations.map((each) => ({ nodeId: each.nodeId, ...reignOf(each) }))
-  return reigns.filter(({ role, term }) => (role === 'leader' || role === 'primary') && term > afterTerm).sort((a, b) => b.term - a.term)[0]
+  return reigns
+    .filter(({ role, term }) => (role === 'leader' || role === 'primary') && term > afterTerm)
+    .sort((a, b) => b.term - a.term)[0]
 }
 
-export const waitForLeader = (cluster: ProcessCluster, afterTerm = -1, except: readonly string[] = []): Promise<Reign> =>
-  until(`a leader after term ${afterTerm}`, 30_000, async () => leaderAmong(await cluster.observeAll(except), afterTerm))
+export const waitForLeader = (
+  cluster: ProcessCluster,
+  afterTerm = -1,
+  except: readonly string[] = [],
+): Promise<Reign> =>
+  until(`a leader after term ${afterTerm}`, 30_000, async () =>
+    leaderAmong(await cluster.observeAll(except), afterTerm),
+  )

@@ -9,7 +9,12 @@ import type { ClusterMoment } from '../../../src/core/observation'
 import type { ProtocolName } from '../../../src/core/machine'
 import type { ClusterDerivation } from '../../../src/core/observe'
 import { MEMORY_ONLY } from '../../../src/contract/ports'
-import { createConsole, type ConsoleOptions, type ConsoleService, type Notification } from '../../../src/main/console/service'
+import {
+  createConsole,
+  type ConsoleOptions,
+  type ConsoleService,
+  type Notification,
+} from '../../../src/main/console/service'
 import { childProcesses } from '../../../src/main/console/hosts'
 import { createClient, type Client } from '../../../src/runtime/client'
 import { channelPair, webSocketChannel } from '../../../src/wire/channel'
@@ -33,15 +38,31 @@ export interface RunningConsole {
 }
 
 /** A console in this process, its nodes as child processes, and a window's client joined to it in memory. */
-export async function startConsole(dataDirectory = temporaryFolder(), change: Partial<ConsoleOptions> = {}, whenOver: (end: () => Promise<void>) => void = onTestFinished): Promise<RunningConsole> {
+export async function startConsole(
+  dataDirectory = temporaryFolder(),
+  change: Partial<ConsoleOptions> = {},
+  whenOver: (end: () => Promise<void>) => void = onTestFinished,
+): Promise<RunningConsole> {
   const logged: string[] = []
   const notified: Notification[] = []
   const add = (text: string): void => void logged.push(text)
   const log = { info: add, warn: add, error: add }
-  const service = value(await createConsole({
-    dataDirectory, version: '0.0.0-test', transport: 'loopback', forkAgent: childProcesses({ agentEntry: built.agentEntry, log }), programs: path.dirname(built.agentEntry), secrets: MEMORY_ONLY,
-    nativeBinding: null, firstCluster: false, log, nowMs: Date.now, notify: (each) => void notified.push(each), ...change,
-  }))
+  const service = value(
+    await createConsole({
+      dataDirectory,
+      version: '0.0.0-test',
+      transport: 'loopback',
+      forkAgent: childProcesses({ agentEntry: built.agentEntry, log }),
+      programs: path.dirname(built.agentEntry),
+      secrets: MEMORY_ONLY,
+      nativeBinding: null,
+      firstCluster: false,
+      log,
+      nowMs: Date.now,
+      notify: (each) => void notified.push(each),
+      ...change,
+    }),
+  )
   const [near, far] = channelPair()
   service.connect(far)
   const client = clientOver(near)
@@ -56,54 +77,94 @@ export async function startConsole(dataDirectory = temporaryFolder(), change: Pa
 export const CALM: Pick<ConsoleOptions, 'forkAgent'> = {
   forkAgent: async (name) => {
     const forked = value(await childProcesses({ agentEntry: built.agentEntry, log: console })(name))
-    return ok({ ...forked, post: (message) => forked.post(message.kind === 'start-node' ? { ...message, timing: CALM_TIMING } : message) })
+    return ok({
+      ...forked,
+      post: (message) => forked.post(message.kind === 'start-node' ? { ...message, timing: CALM_TIMING } : message),
+    })
   },
 }
 
-export const startCalmConsole = (dataDirectory = temporaryFolder()): Promise<RunningConsole> => startConsole(dataDirectory, CALM)
+export const startCalmConsole = (dataDirectory = temporaryFolder()): Promise<RunningConsole> =>
+  startConsole(dataDirectory, CALM)
 
 /** A client as a browser's page would be, from the address that was printed. */
 export function clientOf(url: string): ConsoleClient {
   const { host, hash } = new URL(url)
-  const client = createConsoleClient((signal) => new Promise((resolve) => {
-    const socket = new WebSocket(`ws://${host}${LOOPBACK_SOCKET_PATH}`, [...loopbackProtocols(tokenInFragment(hash) ?? '')])
-    socket.addEventListener('open', () => resolve(ok(webSocketChannel(socket))))
-    socket.addEventListener('error', () => resolve(fail('disconnected', 'The connection was refused.')))
-    signal.addEventListener('abort', () => socket.close())
-  }))
+  const client = createConsoleClient(
+    (signal) =>
+      new Promise((resolve) => {
+        const socket = new WebSocket(`ws://${host}${LOOPBACK_SOCKET_PATH}`, [
+          ...loopbackProtocols(tokenInFragment(hash) ?? ''),
+        ])
+        socket.addEventListener('open', () => resolve(ok(webSocketChannel(socket))))
+        socket.addEventListener('error', () => resolve(fail('disconnected', 'The connection was refused.')))
+        signal.addEventListener('abort', () => socket.close())
+      }),
+  )
   onTestFinished(() => client.close())
   return client
 }
 
 /** A cluster whose members have all elected the leader that it names. */
 export async function createCluster(
-  client: ConsoleClient, nodes: 1 | 3 | 4 | 5 | 7, name = `Cluster of ${nodes}`, protocol: ProtocolName = 'raft',
+  client: ConsoleClient,
+  nodes: 1 | 3 | 4 | 5 | 7,
+  name = `Cluster of ${nodes}`,
+  protocol: ProtocolName = 'raft',
 ): Promise<ClusterInfo & { readonly leader: string }> {
   const info = value(await client.call('sandbox.create', { name, nodes, protocol }))
   return { ...info, leader: leaderOf(await untilState(client, info.id, 'quorate')) }
 }
 
 /** The newest first. */
-export async function eventsOf(client: ConsoleClient, only: Partial<EventFilter> = {}): Promise<readonly RecordedEvent[]> {
-  const filter = { clusterId: null, nodeIds: [], kinds: [], severities: [], text: '', fromMs: null, toMs: null, ...only }
+export async function eventsOf(
+  client: ConsoleClient,
+  only: Partial<EventFilter> = {},
+): Promise<readonly RecordedEvent[]> {
+  const filter = {
+    clusterId: null,
+    nodeIds: [],
+    kinds: [],
+    severities: [],
+    text: '',
+    fromMs: null,
+    toMs: null,
+    ...only,
+  }
   return value(await client.call('history.events', { filter, beforeId: null, limit: 200 })).events
 }
 
-export const stateOf = async (client: ConsoleClient, clusterId: string): Promise<SandboxState> => value(await client.call('sandbox.state', { clusterId }))
-export const momentOf = async (client: ConsoleClient, clusterId: string): Promise<ClusterMoment> => value(await client.call('clusters.view', { clusterId })).moment
-export const derivationOf = async (client: ConsoleClient, clusterId: string): Promise<ClusterDerivation> => value(await client.call('clusters.view', { clusterId })).derivation
+export const stateOf = async (client: ConsoleClient, clusterId: string): Promise<SandboxState> =>
+  value(await client.call('sandbox.state', { clusterId }))
+export const momentOf = async (client: ConsoleClient, clusterId: string): Promise<ClusterMoment> =>
+  value(await client.call('clusters.view', { clusterId })).moment
+export const derivationOf = async (client: ConsoleClient, clusterId: string): Promise<ClusterDerivation> =>
+  value(await client.call('clusters.view', { clusterId })).derivation
 
 /** A client of the cluster that decides, and signs, as it asks. */
 export async function clientOn(console: ConsoleClient, clusterId: string): Promise<Client> {
   const { nodes, protocol, clientKeyFile, credentialsFile, shards } = await stateOf(console, clusterId)
   const signing = clientKeyFile === undefined ? {} : { signCommand: signerIn(clientKeyFile) }
-  const client = createClient({ credentials: credentialsIn(credentialsFile), members: nodes.map(({ nodeId, address, port }) => ({ nodeId, host: address, port })), protocol, isSharded: shards !== undefined, ...signing })
-  onTestFinished(() => { client.close() })
+  const client = createClient({
+    credentials: credentialsIn(credentialsFile),
+    members: nodes.map(({ nodeId, address, port }) => ({ nodeId, host: address, port })),
+    protocol,
+    isSharded: shards !== undefined,
+    ...signing,
+  })
+  onTestFinished(() => {
+    client.close()
+  })
   return client
 }
 
 /** Waits for a state of the cluster, and gives the leader. */
-export async function untilState(client: ConsoleClient, clusterId: string, wanted: ClusterDerivation['state'], timeoutMs = 60_000): Promise<ClusterDerivation> {
+export async function untilState(
+  client: ConsoleClient,
+  clusterId: string,
+  wanted: ClusterDerivation['state'],
+  timeoutMs = 60_000,
+): Promise<ClusterDerivation> {
   return until(`cluster to be ${wanted}`, timeoutMs, async () => {
     const derivation = await derivationOf(client, clusterId)
     return derivation.state === wanted ? derivation : undefined
@@ -114,16 +175,19 @@ export async function untilState(client: ConsoleClient, clusterId: string, wante
 export async function untilLevel(client: ConsoleClient, clusterId: string, members: number): Promise<void> {
   const sinceMs = Date.now()
   await until(`equal states on ${members} members`, 60_000, async () => {
-    const fresh = (await momentOf(client, clusterId)).observations.filter(({ reachability, atMs }) => reachability === 'ok' && atMs > sinceMs)
+    const fresh = (await momentOf(client, clusterId)).observations.filter(
+      ({ reachability, atMs }) => reachability === 'ok' && atMs > sinceMs,
+    )
     return fresh.length === members && new Set(fresh.map(({ extras }) => extras['appliedHash'])).size === 1
   })
 }
 
 /** Waits until the console sees another leader than `dead`, in a cluster that is at risk. */
-export const untilSucceeded = (client: ConsoleClient, clusterId: string, dead: string): Promise<ClusterDerivation> => until(`a leader after ${dead}`, 60_000, async () => {
-  const each = await derivationOf(client, clusterId)
-  return each.state === 'at-risk' && 'value' in each.leader && ![null, dead].includes(each.leader.value) && each
-})
+export const untilSucceeded = (client: ConsoleClient, clusterId: string, dead: string): Promise<ClusterDerivation> =>
+  until(`a leader after ${dead}`, 60_000, async () => {
+    const each = await derivationOf(client, clusterId)
+    return each.state === 'at-risk' && 'value' in each.leader && ![null, dead].includes(each.leader.value) && each
+  })
 
 export function leaderOf(derivation: ClusterDerivation): string {
   const { leader } = derivation

@@ -33,10 +33,21 @@ function replace(file: string, source: string): void {
 
 /** Damages one file, or all segments in one way; says what it did. */
 export function damageLog(directory: string, { older, other }: Sources, random: Random): string {
-  const names = fs.readdirSync(directory).filter((name) => fs.statSync(path.join(directory, name)).isFile() && !name.endsWith('.new') && name !== 'credentials.json').sort()
+  const names = fs
+    .readdirSync(directory)
+    .filter(
+      (name) =>
+        fs.statSync(path.join(directory, name)).isFile() && !name.endsWith('.new') && name !== 'credentials.json',
+    )
+    .sort()
   const segments = names.filter(isSegment)
   const draw = random.next()
-  const targets = draw < ONE_SEGMENT_SHARE ? [pick(random, segments)] : draw < ONE_SEGMENT_SHARE + ANY_FILE_SHARE ? [pick(random, names)] : segments
+  const targets =
+    draw < ONE_SEGMENT_SHARE
+      ? [pick(random, segments)]
+      : draw < ONE_SEGMENT_SHARE + ANY_FILE_SHARE
+        ? [pick(random, names)]
+        : segments
   const kind = pick(random, KINDS)
   const swappedWith = pick(random, [other, directory])
   for (const name of targets) {
@@ -48,11 +59,21 @@ export function damageLog(directory: string, { older, other }: Sources, random: 
         bytes[at] = (bytes[at] as number) ^ (1 << random.integer(0, 8))
         fs.writeFileSync(file, bytes)
         break
-      case 'cut': fs.truncateSync(file, at); break
-      case 'zeros': fs.writeFileSync(file, bytes.fill(0, at)); break
-      case 'missing': fs.rmSync(file); break
-      case 'swapped': replace(file, path.join(swappedWith, swappedWith === other ? name : pick(random, segments))); break
-      case 'old': replace(file, path.join(older, name)); break
+      case 'cut':
+        fs.truncateSync(file, at)
+        break
+      case 'zeros':
+        fs.writeFileSync(file, bytes.fill(0, at))
+        break
+      case 'missing':
+        fs.rmSync(file)
+        break
+      case 'swapped':
+        replace(file, path.join(swappedWith, swappedWith === other ? name : pick(random, segments)))
+        break
+      case 'old':
+        replace(file, path.join(older, name))
+        break
     }
   }
   return `${kind}: ${targets.join(', ')}`

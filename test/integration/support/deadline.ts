@@ -11,6 +11,8 @@ export async function pastDeadline<Outcome>(outcome: Promise<Outcome>, isDue: ()
   await expect.poll(isDue).toBe(true)
   const aheadMs = farDeadline() - realNow()
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => realNow() + aheadMs)
-  onTestFinished(() => { clock.mockRestore() })
+  onTestFinished(() => {
+    clock.mockRestore()
+  })
   return outcome
 }

@@ -19,16 +19,35 @@ export const TEST_SECRET_STORE: SecretStore = {
   unseal: async (sealed) => Buffer.from(sealed, 'base64').toString('utf8'),
 }
 
-export function testDomain(secrets: SecretStore = TEST_SECRET_STORE, disk: TestDomain['disk'] = { content: { version: 2, clusters: [] } },
-  nowMs: () => number = Date.now): TestDomain {
+export function testDomain(
+  secrets: SecretStore = TEST_SECRET_STORE,
+  disk: TestDomain['disk'] = { content: { version: 2, clusters: [] } },
+  nowMs: () => number = Date.now,
+): TestDomain {
   const observations: NodeObservation[] = []
   const logged: string[] = []
-  const log = (text: string): void => { logged.push(text) }
-  const document = { get: () => disk.content, set: (content: RegistryContent) => { disk.content = content; return ok(null) } }
+  const log = (text: string): void => {
+    logged.push(text)
+  }
+  const document = {
+    get: () => disk.content,
+    set: (content: RegistryContent) => {
+      disk.content = content
+      return ok(null)
+    },
+  }
   const engines = new Engines({
-    secrets, nowMs, log: { info: log, warn: log, error: log }, clusters: createRegistry(document, () => undefined),
-    tunnels: () => { throw new Error('No test of this domain goes through another host.') },
-    onObservation: (observation) => observations.push(observation), onExpected: () => undefined, onAttached: () => undefined, onDetached: () => undefined,
+    secrets,
+    nowMs,
+    log: { info: log, warn: log, error: log },
+    clusters: createRegistry(document, () => undefined),
+    tunnels: () => {
+      throw new Error('No test of this domain goes through another host.')
+    },
+    onObservation: (observation) => observations.push(observation),
+    onExpected: () => undefined,
+    onAttached: () => undefined,
+    onDetached: () => undefined,
   })
   return { engines, disk, observations, logged }
 }

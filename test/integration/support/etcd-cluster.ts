@@ -1,6 +1,7 @@
 /**
- * A real etcd cluster on loopback, for tests. Every member is a child process with its own folder; `close` ends them all and
- * removes the folders. A test that was itself killed leaves no etcd behind for long: members are ended when this process exits.
+ * A real etcd cluster on loopback, for tests. Every member is a child process with its own folder; `close` ends them
+ * all and removes the folders. A test that was itself killed leaves no etcd behind for long: members are ended when
+ * this process exits.
  */
 import { execFile, execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process'
 import fs from 'node:fs'
@@ -48,9 +49,15 @@ const READY_TIMEOUT_MS = 30_000
 
 /** Says how to install it where it is missing; tests skip on the answer. */
 export function etcdInstalled(): boolean {
-  const missing = [[ETCD, '--version'], ['etcdctl', 'version'], ['openssl', 'version']].filter(([command = '', argument = '']) => spawnSync(command, [argument]).status !== 0)
+  const missing = [
+    [ETCD, '--version'],
+    ['etcdctl', 'version'],
+    ['openssl', 'version'],
+  ].filter(([command = '', argument = '']) => spawnSync(command, [argument]).status !== 0)
   if (missing.length === 0) return true
-  console.warn(`SKIPPED: this machine lacks ${missing.map(([command]) => command).join(', ')}. Install with: apt-get install etcd-server etcd-client openssl`)
+  console.warn(
+    `SKIPPED: this machine lacks ${missing.map(([command]) => command).join(', ')}. Install with: apt-get install etcd-server etcd-client openssl`,
+  )
   return false
 }
 
@@ -60,7 +67,9 @@ export class EtcdTestCluster {
   readonly options: EtcdOptions
   readonly #token = `quorate-test-${String(process.pid)}-${Math.random().toString(36).slice(2)}`
   #login: readonly string[] = []
-  readonly #onExit = (): void => { this.#killAll() }
+  readonly #onExit = (): void => {
+    this.#killAll()
+  }
 
   private constructor(options: EtcdOptions) {
     this.options = options
@@ -96,34 +105,76 @@ export class EtcdTestCluster {
 
   /** Until every running member takes writes. */
   async ready(): Promise<void> {
-    await until('etcd takes writes', READY_TIMEOUT_MS, () => this.ctl(['endpoint', 'health', '--command-timeout=2s']).status === 0)
+    await until(
+      'etcd takes writes',
+      READY_TIMEOUT_MS,
+      () => this.ctl(['endpoint', 'health', '--command-timeout=2s']).status === 0,
+    )
   }
 
   spawn(member: EtcdMemberProcess, state: 'new' | 'existing', flags: readonly string[] = []): void {
     const scheme = this.options.tls === undefined ? 'http' : 'https'
     const client = `${scheme}://${member.endpoint}`
-    const advertised = this.options.advertisedHost === undefined ? client : `${scheme}://${this.options.advertisedHost}:${String(member.clientPort)}`
-    const peer = (each: EtcdMemberProcess, host = this.options.peersThrough?.host ?? '127.0.0.1'): string => `http://${host}:${String(each.peerPort)}`
+    const advertised =
+      this.options.advertisedHost === undefined
+        ? client
+        : `${scheme}://${this.options.advertisedHost}:${String(member.clientPort)}`
+    const peer = (each: EtcdMemberProcess, host = this.options.peersThrough?.host ?? '127.0.0.1'): string =>
+      `http://${host}:${String(each.peerPort)}`
     const tls = this.options.tls
     const log = fs.openSync(path.join(this.directory, `${member.name}.log`), 'a')
-    const child = spawn(ETCD, [
-      '--name', member.name, '--data-dir', member.directory,
-      '--listen-client-urls', client, '--advertise-client-urls', advertised, '--listen-peer-urls', peer(member, '127.0.0.1'), '--initial-advertise-peer-urls',
-      peer(member),
-      '--initial-cluster', this.members.map((each) => `${each.name}=${peer(each)}`).join(','), '--initial-cluster-state', state,
-      '--initial-cluster-token', this.#token, '--heartbeat-interval', '50', '--election-timeout', String(this.options.electionMs ?? (this.options.isCalm === true ? 2_500 : 500)), '--logger', 'zap',
-      ...(this.options.quotaBytes === undefined ? [] : ['--quota-backend-bytes', String(this.options.quotaBytes)]),
-      ...(tls === undefined ? [] : ['--cert-file', tls.serverCertificate, '--key-file', tls.serverKey, '--trusted-ca-file', tls.ca]),
-      ...(this.options.clientCertificates === true ? ['--client-cert-auth'] : []),
-      ...flags,
-    ], { stdio: ['ignore', log, log] })
+    const child = spawn(
+      ETCD,
+      [
+        '--name',
+        member.name,
+        '--data-dir',
+        member.directory,
+        '--listen-client-urls',
+        client,
+        '--advertise-client-urls',
+        advertised,
+        '--listen-peer-urls',
+        peer(member, '127.0.0.1'),
+        '--initial-advertise-peer-urls',
+        peer(member),
+        '--initial-cluster',
+        this.members.map((each) => `${each.name}=${peer(each)}`).join(','),
+        '--initial-cluster-state',
+        state,
+        '--initial-cluster-token',
+        this.#token,
+        '--heartbeat-interval',
+        '50',
+        '--election-timeout',
+        String(this.options.electionMs ?? (this.options.isCalm === true ? 2_500 : 500)),
+        '--logger',
+        'zap',
+        ...(this.options.quotaBytes === undefined ? [] : ['--quota-backend-bytes', String(this.options.quotaBytes)]),
+        ...(tls === undefined
+          ? []
+          : ['--cert-file', tls.serverCertificate, '--key-file', tls.serverKey, '--trusted-ca-file', tls.ca]),
+        ...(this.options.clientCertificates === true ? ['--client-cert-auth'] : []),
+        ...flags,
+      ],
+      { stdio: ['ignore', log, log] },
+    )
     fs.closeSync(log)
     member.process = child
   }
 
-  /** Turns authentication on, with the users root and quorate. Each has its name for a password, and quorate has no role. */
+  /**
+   * Turns authentication on, with the users root and quorate. Each has its name for a password, and quorate has no
+   * role.
+   */
   enableAuth(): void {
-    const commands = ['user add root:root', 'role add root', 'user grant-role root root', 'user add quorate:quorate', 'auth enable']
+    const commands = [
+      'user add root:root',
+      'role add root',
+      'user grant-role root root',
+      'user add quorate:quorate',
+      'auth enable',
+    ]
     for (const command of commands) this.must(command)
     this.#login = ['--user', 'root:root']
   }
@@ -139,7 +190,9 @@ export class EtcdTestCluster {
   ctlAt({ endpoint }: Pick<EtcdMemberProcess, 'endpoint'>, ...argv: readonly string[]): Promise<string | null> {
     return new Promise((resolve) => {
       const all = ['--endpoints', endpoint, '--dial-timeout=2s', '--command-timeout=2s', ...this.#login, ...argv]
-      execFile('etcdctl', all, { timeout: 20_000 }, (error, stdout) => { resolve(error === null ? stdout : null) })
+      execFile('etcdctl', all, { timeout: 20_000 }, (error, stdout) => {
+        resolve(error === null ? stdout : null)
+      })
     })
   }
 
@@ -161,15 +214,21 @@ export class EtcdTestCluster {
   /** Writes until the quota refuses it. */
   async fill(): Promise<void> {
     const value = 'x'.repeat(1_000_000)
-    await until('the quota is reached', 60_000, () => this.ctl(['put', 'fill'], value).stderr.includes('database space exceeded'))
+    await until('the quota is reached', 60_000, () =>
+      this.ctl(['put', 'fill'], value).stderr.includes('database space exceeded'),
+    )
   }
 
   /** Adds a learner and starts it. */
   async addLearner(name: string): Promise<EtcdMemberProcess> {
     const [clientPort = 0, peerPort = 0] = await freePorts(2)
     // Membership changes are refused for some seconds after a start ("unhealthy cluster").
-    await until('the learner is taken in', 30_000,
-      () => this.ctl(['member', 'add', name, '--learner', `--peer-urls=http://127.0.0.1:${String(peerPort)}`]).status === 0)
+    await until(
+      'the learner is taken in',
+      30_000,
+      () =>
+        this.ctl(['member', 'add', name, '--learner', `--peer-urls=http://127.0.0.1:${String(peerPort)}`]).status === 0,
+    )
     const member = this.#add(name, clientPort, peerPort)
     this.spawn(member, 'existing')
     return member
@@ -181,7 +240,9 @@ export class EtcdTestCluster {
     const child = member.process
     member.process = null
     if (child === null || child.exitCode !== null) return
-    const gone = new Promise((resolve) => { child.once('exit', resolve) })
+    const gone = new Promise((resolve) => {
+      child.once('exit', resolve)
+    })
     child.kill('SIGKILL')
     await gone
   }
@@ -195,7 +256,11 @@ export class EtcdTestCluster {
     this.signal(name, 'SIGSTOP')
     const tasks = `/proc/${String(this.member(name).process?.pid)}/task`
     const isStopped = (task: string): boolean => /^State:\s*T/m.test(fs.readFileSync(`${tasks}/${task}/status`, 'utf8'))
-    await until(`${name} to stop`, READY_TIMEOUT_MS, () => !fs.existsSync(tasks) || fs.readdirSync(tasks).every(isStopped))
+    await until(
+      `${name} to stop`,
+      READY_TIMEOUT_MS,
+      () => !fs.existsSync(tasks) || fs.readdirSync(tasks).every(isStopped),
+    )
   }
 
   restart(name: string, flags: readonly string[] = []): void {
@@ -203,15 +268,29 @@ export class EtcdTestCluster {
   }
 
   /** etcdctl against the members that run. */
-  ctl(argv: readonly string[], input?: string): { readonly status: number | null; readonly stdout: string; readonly stderr: string } {
+  ctl(
+    argv: readonly string[],
+    input?: string,
+  ): { readonly status: number | null; readonly stdout: string; readonly stderr: string } {
     const tls = this.options.tls
     const scheme = tls === undefined ? 'http' : 'https'
     const running = this.members.filter((member) => member.process !== null && member.name.startsWith('n'))
-    const done = spawnSync('etcdctl', [
-      '--endpoints', running.map((member) => `${scheme}://${member.endpoint}`).join(','),
-      ...(tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.clientCertificate, '--key', tls.clientKey]),
-      ...this.#login, ...argv,
-    ], { encoding: 'utf8', env: { ...process.env, ETCDCTL_API: '3' }, timeout: 20_000, ...(input === undefined ? {} : { input }) })
+    const done = spawnSync(
+      'etcdctl',
+      [
+        '--endpoints',
+        running.map((member) => `${scheme}://${member.endpoint}`).join(','),
+        ...(tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.clientCertificate, '--key', tls.clientKey]),
+        ...this.#login,
+        ...argv,
+      ],
+      {
+        encoding: 'utf8',
+        env: { ...process.env, ETCDCTL_API: '3' },
+        timeout: 20_000,
+        ...(input === undefined ? {} : { input }),
+      },
+    )
     return { status: done.status, stdout: done.stdout, stderr: done.stderr }
   }
 
@@ -225,8 +304,14 @@ export class EtcdTestCluster {
   }
 
   #add(name: string, clientPort: number, peerPort: number): EtcdMemberProcess {
-    const member = { name, clientPort, peerPort, endpoint: `127.0.0.1:${String(clientPort)}`, directory: path.join(this.directory, name),
-      process: null }
+    const member = {
+      name,
+      clientPort,
+      peerPort,
+      endpoint: `127.0.0.1:${String(clientPort)}`,
+      directory: path.join(this.directory, name),
+      process: null,
+    }
     this.members.push(member)
     return member
   }
@@ -241,21 +326,60 @@ export class EtcdTestCluster {
 export function makeCertificates(directory: string, options: { readonly serverDays?: number } = {}): EtcdFiles {
   fs.mkdirSync(directory, { recursive: true })
   const file = (name: string): string => path.join(directory, name)
-  const openssl = (...argv: string[]): void => { execFileSync('openssl', argv, { stdio: 'pipe' }) }
-  const key = (name: string): void => { openssl('ecparam', '-name', 'prime256v1', '-genkey', '-noout', '-out', file(`${name}.key`)) }
+  const openssl = (...argv: string[]): void => {
+    execFileSync('openssl', argv, { stdio: 'pipe' })
+  }
+  const key = (name: string): void => {
+    openssl('ecparam', '-name', 'prime256v1', '-genkey', '-noout', '-out', file(`${name}.key`))
+  }
   key('ca')
-  openssl('req', '-x509', '-new', '-key', file('ca.key'), '-days', '3650', '-subj', '/CN=Test CA', '-out', file('ca.pem'))
+  openssl(
+    'req',
+    '-x509',
+    '-new',
+    '-key',
+    file('ca.key'),
+    '-days',
+    '3650',
+    '-subj',
+    '/CN=Test CA',
+    '-out',
+    file('ca.pem'),
+  )
   const issue = (name: string, subject: string, extensions: string, days: number): void => {
     key(name)
     fs.writeFileSync(file(`${name}.ext`), extensions)
     openssl('req', '-new', '-key', file(`${name}.key`), '-subj', subject, '-out', file(`${name}.csr`))
-    openssl('x509', '-req', '-in', file(`${name}.csr`), '-CA', file('ca.pem'), '-CAkey', file('ca.key'), '-CAcreateserial', '-days', String(days),
-      '-extfile', file(`${name}.ext`), '-out', file(`${name}.pem`))
+    openssl(
+      'x509',
+      '-req',
+      '-in',
+      file(`${name}.csr`),
+      '-CA',
+      file('ca.pem'),
+      '-CAkey',
+      file('ca.key'),
+      '-CAcreateserial',
+      '-days',
+      String(days),
+      '-extfile',
+      file(`${name}.ext`),
+      '-out',
+      file(`${name}.pem`),
+    )
   }
-  issue('server', '/CN=etcd', 'subjectAltName=IP:127.0.0.1,DNS:etcd.test\nextendedKeyUsage=serverAuth,clientAuth\n', options.serverDays ?? 3650)
+  issue(
+    'server',
+    '/CN=etcd',
+    'subjectAltName=IP:127.0.0.1,DNS:etcd.test\nextendedKeyUsage=serverAuth,clientAuth\n',
+    options.serverDays ?? 3650,
+  )
   issue('client', '/CN=quorate', 'extendedKeyUsage=clientAuth\n', 3650)
   return {
-    ca: file('ca.pem'), serverCertificate: file('server.pem'), serverKey: file('server.key'), clientCertificate: file('client.pem'),
+    ca: file('ca.pem'),
+    serverCertificate: file('server.pem'),
+    serverKey: file('server.key'),
+    clientCertificate: file('client.pem'),
     clientKey: file('client.key'),
   }
 }

@@ -6,7 +6,9 @@ import { onTestFinished } from 'vitest'
 /** A folder of its own for the test that runs, removed when it ends. `whenOver` may keep it longer. */
 export function temporaryFolder(whenOver: (end: () => void) => void = onTestFinished): string {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'quorate-test-'))
-  whenOver(() => { fs.rmSync(folder, { recursive: true, force: true, maxRetries: 5 }) })
+  whenOver(() => {
+    fs.rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
+  })
   return folder
 }
 

@@ -1,6 +1,6 @@
 /**
- * Raft members in one process: the real driver over the real log on real files. Messages stay in memory. Time passes only when the test
- * lets it, and only once nothing is under way, so a slow disk deposes no leader.
+ * Raft members in one process: the real driver over the real log on real files. Messages stay in memory. Time passes
+ * only when the test lets it, and only once nothing is under way, so a slow disk deposes no leader.
  */
 import fs from 'node:fs'
 import path from 'node:path'
@@ -16,7 +16,13 @@ import { copyLiveFolder } from './folders'
 const SEGMENT_BYTES = 16 * 1024
 const TIMING = { tickMs: 10, electionTicks: 10, heartbeatTicks: 3 }
 /** Snapshots are taken, and segments released, within a case. */
-const LIMITS = { snapshotAfterEntries: 24, trailingEntriesMax: 8, snapshotExpansion: 0, snapshotChunkBytes: 4096, appendBytesMax: 4096 }
+const LIMITS = {
+  snapshotAfterEntries: 24,
+  trailingEntriesMax: 8,
+  snapshotExpansion: 0,
+  snapshotChunkBytes: 4096,
+  appendBytesMax: 4096,
+}
 
 interface Member {
   readonly id: string
@@ -25,7 +31,10 @@ interface Member {
   readonly state: ListMachine
 }
 
-const turn = (): Promise<void> => new Promise((resolve) => { setImmediate(resolve) })
+const turn = (): Promise<void> =>
+  new Promise((resolve) => {
+    setImmediate(resolve)
+  })
 
 export class LogGroup {
   readonly acknowledged: string[] = []
@@ -50,13 +59,25 @@ export class LogGroup {
 
   /** Null once it runs; otherwise why it refuses. */
   async start(id: string): Promise<string | null> {
-    const opened = await openWal({ directory: this.directoryOf(id), identity: { clusterId: 'c1', nodeId: id }, segmentBytes: SEGMENT_BYTES, nowMs: () => performance.now() })
+    const opened = await openWal({
+      directory: this.directoryOf(id),
+      identity: { clusterId: 'c1', nodeId: id },
+      segmentBytes: SEGMENT_BYTES,
+      nowMs: () => performance.now(),
+    })
     if (!opened.ok) return opened.error.message
     const { wal, recovered } = opened.value
     const state = new ListMachine()
     const driver = Driver.open({
-      protocol: raftProtocol(), groupId: 'c1', nodeId: id, members: this.ids.map((each) => ({ id: each, name: each, address: each, voter: true })),
-      timing: TIMING, random: seededRandom(this.seed + this.ids.indexOf(id)), limits: LIMITS, stateMachine: state, recovered,
+      protocol: raftProtocol(),
+      groupId: 'c1',
+      nodeId: id,
+      members: this.ids.map((each) => ({ id: each, name: each, address: each, voter: true })),
+      timing: TIMING,
+      random: seededRandom(this.seed + this.ids.indexOf(id)),
+      limits: LIMITS,
+      stateMachine: state,
+      recovered,
       storage: {
         append: (records, done) => {
           this.underWay += 1
@@ -65,10 +86,23 @@ export class LogGroup {
             done(outcome)
           })
         },
-        read: (location) => wal.read(location), release: (location) => { wal.release(location) }, bytesUsed: () => wal.bytesUsed(),
+        read: (location) => wal.read(location),
+        release: (location) => {
+          wal.release(location)
+        },
+        bytesUsed: () => wal.bytesUsed(),
       },
-      transport: { send: (to, frame) => { this.later(() => { this.running.get(to)?.driver.receive(id, frame.slice()) }) }, statistics: () => [] },
-      onEvent: (event) => { if (event.kind === 'forgot') this.forgetful.add(id) },
+      transport: {
+        send: (to, frame) => {
+          this.later(() => {
+            this.running.get(to)?.driver.receive(id, frame.slice())
+          })
+        },
+        statistics: () => [],
+      },
+      onEvent: (event) => {
+        if (event.kind === 'forgot') this.forgetful.add(id)
+      },
       requestFlush: () => {
         this.later(() => {
           if (this.running.get(id)?.wal !== wal) return
@@ -78,7 +112,10 @@ export class LogGroup {
       },
     })
     if (driver.ok) this.running.set(id, { id, wal, driver: driver.value, state })
-    else await new Promise<void>((resolve) => { wal.close(resolve) })
+    else
+      await new Promise<void>((resolve) => {
+        wal.close(resolve)
+      })
     return driver.ok ? null : driver.error.message
   }
 
@@ -98,7 +135,9 @@ export class LogGroup {
     this.running.delete(id)
     copyLiveFolder(directory, left)
     driver.stop()
-    await new Promise<void>((resolve) => { wal.close(resolve) })
+    await new Promise<void>((resolve) => {
+      wal.close(resolve)
+    })
     fs.rmSync(directory, { recursive: true })
     fs.renameSync(left, directory)
   }
@@ -128,7 +167,9 @@ export class LogGroup {
       for (const member of this.running.values()) {
         if (!member.driver.machine.status().isLeader) continue
         let isAnswered = false
-        member.driver.read(new Uint8Array(), (outcome) => { isAnswered = outcome.kind === 'answered' })
+        member.driver.read(new Uint8Array(), (outcome) => {
+          isAnswered = outcome.kind === 'answered'
+        })
         await this.settle()
         if (isAnswered) return member
       }
@@ -142,7 +183,9 @@ export class LogGroup {
     const leader = present(await this.leader(), 'a majority runs')
     for (let i = 0; i < count; i += 1) {
       const command = `${leader.driver.machine.status().term}.${this.acknowledged.length}.${i} ${'x'.repeat(bytes)}`
-      leader.driver.propose(utf8Encode(command), (outcome) => { if (outcome.kind === 'applied') this.acknowledged.push(command) })
+      leader.driver.propose(utf8Encode(command), (outcome) => {
+        if (outcome.kind === 'applied') this.acknowledged.push(command)
+      })
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * A client that knows one member and asks no other, as one does that was told a single address. It hears what that member believes: what a
- * follower passes on, and what a leader that was deposed without noticing would say.
+ * A client that knows one member and asks no other, as one does that was told a single address. It hears what that
+ * member believes: what a follower passes on, and what a leader that was deposed without noticing would say.
  */
 import type { Operation, OperationClient, Outcome } from '../../../src/runtime/client'
 import { Connection } from '../../../src/runtime/client/connection'
@@ -30,11 +30,16 @@ export class PinnedClient implements OperationClient {
       clearTimeout(deadline)
       operation.done(outcome)
     }
-    const deadline = setTimeout(() => {
-      if (isSent && operation.kind === 'propose') finish({ kind: 'unknown', message: 'No answer came in time.' })
-      else finish({ kind: 'failed', code: 'no-leader', message: 'No answer came in time.' })
-    }, Math.max(0, operation.deadlineMs - this.nowMs()))
-    const again = (): void => { setTimeout(attempt, PAUSE_MS) }
+    const deadline = setTimeout(
+      () => {
+        if (isSent && operation.kind === 'propose') finish({ kind: 'unknown', message: 'No answer came in time.' })
+        else finish({ kind: 'failed', code: 'no-leader', message: 'No answer came in time.' })
+      },
+      Math.max(0, operation.deadlineMs - this.nowMs()),
+    )
+    const again = (): void => {
+      setTimeout(attempt, PAUSE_MS)
+    }
     const attempt = (): void => {
       if (isFinished || this.isClosed) return
       const wasSent = isSent
@@ -55,7 +60,9 @@ export class PinnedClient implements OperationClient {
     return this.member.nodeId
   }
 
-  setMembers(): void { /* It knows the one. */ }
+  setMembers(): void {
+    /* It knows the one. */
+  }
 
   outvoted(): ReadonlyMap<string, number> {
     return new Map()
@@ -68,7 +75,13 @@ export class PinnedClient implements OperationClient {
 
   private dial(): Connection {
     this.connection ??= new Connection({
-      member: this.member, credentials: this.credentials, protocol: '', nowMs: this.nowMs, onEnd: () => { this.connection = null },
+      member: this.member,
+      credentials: this.credentials,
+      protocol: '',
+      nowMs: this.nowMs,
+      onEnd: () => {
+        this.connection = null
+      },
     })
     return this.connection
   }

@@ -13,4 +13,4 @@ export interface Probed {
   readonly files: { readonly history: string; readonly smallest: string }
 }
 
-export const probed = ({ code, stdout }: Ended): Probed => ({ ...JSON.parse(stdout) as Probed, code })
+export const probed = ({ code, stdout }: Ended): Probed => ({ ...(JSON.parse(stdout) as Probed), code })

@@ -17,14 +17,25 @@ export interface Running {
 }
 
 /** @param input null: standard input stays open */
-export function quorate(argv: readonly string[], input: string | null = '', detached = false, env: NodeJS.ProcessEnv = {}): Running {
+export function quorate(
+  argv: readonly string[],
+  input: string | null = '',
+  detached = false,
+  env: NodeJS.ProcessEnv = {},
+): Running {
   const child = spawn(process.execPath, [built.cliEntry, ...argv], { detached, env: { ...process.env, ...env } })
   const told = { stdout: '', stderr: '' }
-  for (const name of ['stdout', 'stderr'] as const) child[name].on('data', (part: Buffer) => { told[name] += part.toString() })
+  for (const name of ['stdout', 'stderr'] as const)
+    child[name].on('data', (part: Buffer) => {
+      told[name] += part.toString()
+    })
   child.stdin.on('error', () => undefined)
   if (input !== null) child.stdin.end(input)
   return { child, told, ended: once(child, 'close').then(([code]) => ({ code: code as number | null, ...told })) }
 }
 
-/** For a command that ends by itself. Linux shares the processor among sessions, and each member is one: so the command gets its own. */
+/**
+ * For a command that ends by itself. Linux shares the processor among sessions, and each member is one: so the command
+ * gets its own.
+ */
 export const run = (...argv: readonly string[]): Promise<Ended> => quorate(argv, '', process.platform === 'linux').ended

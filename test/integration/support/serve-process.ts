@@ -15,11 +15,18 @@ export interface ServeProcess {
 }
 
 /** Starts the built serve entry. It is killed when the test ends, if it still runs then. */
-export function spawnServe(args: readonly string[]): { readonly child: ChildProcess; readonly output: () => string; readonly exit: ServeProcess['exit'] } {
+export function spawnServe(args: readonly string[]): {
+  readonly child: ChildProcess
+  readonly output: () => string
+  readonly exit: ServeProcess['exit']
+} {
   const child = spawn(process.execPath, [built.serveEntry, ...args], { stdio: ['ignore', 'pipe', 'pipe'] })
   let text = ''
-  for (const stream of [child.stdout, child.stderr]) createInterface(stream).on('line', (line) => void (text += `${line}\n`))
-  const exit = new Promise<{ code: number | null; signal: string | null }>((resolve) => child.once('close', (code, signal) => resolve({ code, signal })))
+  for (const stream of [child.stdout, child.stderr])
+    createInterface(stream).on('line', (line) => void (text += `${line}\n`))
+  const exit = new Promise<{ code: number | null; signal: string | null }>((resolve) =>
+    child.once('close', (code, signal) => resolve({ code, signal })),
+  )
   onTestFinished(async () => {
     if (child.exitCode === null && child.signalCode === null) child.kill('SIGTERM')
     await exit

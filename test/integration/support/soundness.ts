@@ -15,12 +15,19 @@ export interface Load {
 /** It decides, and signs, as the cluster asks. */
 export function clientOf({ plan }: ProcessCluster): Client {
   const { members, protocol = 'raft', signCommand } = plan
-  return createClient({ credentials: clientCredentials(plan), members, protocol, ...(signCommand === undefined ? {} : { signCommand }) })
+  return createClient({
+    credentials: clientCredentials(plan),
+    members,
+    protocol,
+    ...(signCommand === undefined ? {} : { signCommand }),
+  })
 }
 
 export async function writersOn(cluster: ProcessCluster, count = WRITERS): Promise<Load> {
   const client = clientOf(cluster)
-  onTestFinished(() => { client.close() })
+  onTestFinished(() => {
+    client.close()
+  })
   return { client, writers: await startWriters(client, count) }
 }
 
@@ -39,7 +46,8 @@ export async function written(client: Client, count: number, name = 'w0'): Promi
   return writer
 }
 
-export const total = (writers: readonly CountingWriter[]): number => writers.reduce((sum, { acknowledged }) => sum + acknowledged, 0)
+export const total = (writers: readonly CountingWriter[]): number =>
+  writers.reduce((sum, { acknowledged }) => sum + acknowledged, 0)
 
 export async function progress(writers: readonly CountingWriter[], by: number, withinMs = 60_000): Promise<void> {
   const before = total(writers)
@@ -57,7 +65,11 @@ export async function expectKept(writers: readonly CountingWriter[]): Promise<vo
 }
 
 /** The same, and all members agree. */
-export async function expectSound(cluster: ProcessCluster, writers: readonly CountingWriter[], members = cluster.plan.members.length): Promise<void> {
+export async function expectSound(
+  cluster: ProcessCluster,
+  writers: readonly CountingWriter[],
+  members = cluster.plan.members.length,
+): Promise<void> {
   await expectKept(writers)
   await until('equal states on all members', 30_000, async () => {
     const hashes = (await cluster.observeAll()).map(({ extras }) => extras['appliedHash'])

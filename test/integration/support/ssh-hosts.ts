@@ -12,7 +12,8 @@ const tool = path.resolve(import.meta.dirname, '../../../tools/sshd.mjs')
 const sshd = ['/usr/sbin/sshd', '/usr/local/sbin/sshd', '/usr/lib/ssh/sshd'].some((file) => existsSync(file))
 
 /** Clusters on hosts need hosts that look apart: root may make namespaces. */
-export const mayHaveHosts = (): boolean => sshd && process.platform === 'linux' && process.getuid?.() === 0 && isolates()
+export const mayHaveHosts = (): boolean =>
+  sshd && process.platform === 'linux' && process.getuid?.() === 0 && isolates()
 
 function isolates(): boolean {
   try {
@@ -48,8 +49,8 @@ export interface SshHosts {
 const OWN_LINES = 'ListenAddress'
 
 /**
- * The process id chooses the addresses and the ports together, so that no test meets the server of another and refuses its key. The ports lie below
- * those that members get.
+ * The process id chooses the addresses and the ports together, so that no test meets the server of another and refuses
+ * its key. The ports lie below those that members get.
  */
 const BLOCK = 2 + (process.pid % 250)
 let port = 10_000 + 20 * (Math.floor(process.pid / 250) % 500)
@@ -58,7 +59,9 @@ let port = 10_000 + 20 * (Math.floor(process.pid / 250) % 500)
 export function startSharedHosts(hosts: number, jumps: number, take: (started: SshHosts) => void): () => void {
   const ends: (() => void)[] = []
   take(startHosts(hosts, jumps, (end) => void ends.unshift(end)))
-  return () => { for (const end of ends) end() }
+  return () => {
+    for (const end of ends) end()
+  }
 }
 
 /** `host1`, `host2` …, behind `jump1` and `jump2`. They end with the test. */
@@ -66,24 +69,40 @@ export function startHosts(hosts = 3, jumps = 2, whenOver: (end: () => void) => 
   const folder = path.join(temporaryFolder(whenOver), 'ssh')
   port += 1
   const own = port
-  const run = (...args: string[]): string => execFileSync(process.execPath, [tool, ...args, '--dir', folder], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
+  const run = (...args: string[]): string =>
+    execFileSync(process.execPath, [tool, ...args, '--dir', folder], {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'pipe'],
+    })
   whenOver(() => {
     if (existsSync(folder)) run('down')
     rmSync(folder, { recursive: true, force: true })
   })
   run('up', '--hosts', String(hosts), '--jumps', String(jumps), '--block', String(BLOCK), '--port', String(port))
   const pidOf = (name: string): number => {
-    const bench = JSON.parse(readFileSync(path.join(folder, 'bench.json'), 'utf8')) as { hosts: { name: string; pid: number }[] }
+    const bench = JSON.parse(readFileSync(path.join(folder, 'bench.json'), 'utf8')) as {
+      hosts: { name: string; pid: number }[]
+    }
     return bench.hosts.find((each) => each.name === name)?.pid ?? 0
   }
   const inside = (name: string, script: string): string => {
-    const first = readFileSync(`/proc/${pidOf(name)}/task/${pidOf(name)}/children`, 'utf8').trim().split(' ')[0] ?? ''
+    const first =
+      readFileSync(`/proc/${pidOf(name)}/task/${pidOf(name)}/children`, 'utf8')
+        .trim()
+        .split(' ')[0] ?? ''
     return execFileSync('nsenter', ['-t', first, '-m', '-p', 'sh', '-c', script], { encoding: 'utf8' })
   }
   return {
-    inside, folder, port: own, config: path.join(folder, 'ssh_config'),
+    inside,
+    folder,
+    port: own,
+    config: path.join(folder, 'ssh_config'),
     home: (name) => path.join(folder, name, 'home'),
-    processes: (name) => inside(name, 'ps -eo pid=,args=').trim().split('\n').map((line) => line.trim()),
+    processes: (name) =>
+      inside(name, 'ps -eo pid=,args=')
+        .trim()
+        .split('\n')
+        .map((line) => line.trim()),
     name: (host, names) => {
       const file = path.join(folder, host, 'hosts')
       writeFileSync(file, `127.0.0.1 localhost ${names.join(' ')}\n`)
@@ -108,16 +127,29 @@ export function startHosts(hosts = 3, jumps = 2, whenOver: (end: () => void) => 
 /** The key is in no list of a server: its certificate alone is trusted. */
 export function certified({ config, folder }: SshHosts, change = (text: string): string => text): string {
   const file = path.join(folder, 'certified')
-  writeFileSync(file, change(readFileSync(config, 'utf8').replace(/IdentityFile .*/, `IdentityFile ${folder}/id_certified`)))
+  writeFileSync(
+    file,
+    change(readFileSync(config, 'utf8').replace(/IdentityFile .*/, `IdentityFile ${folder}/id_certified`)),
+  )
   return file
 }
 
 /** Connects as a console does, where nobody but these answers. */
-export function openWay(config: string, questions: Partial<Questions> = {}, acceptNew = false): { readonly network: Network; readonly steps: Step[] } {
+export function openWay(
+  config: string,
+  questions: Partial<Questions> = {},
+  acceptNew = false,
+): { readonly network: Network; readonly steps: Step[] } {
   const steps: Step[] = []
-  const network = openNetwork({ config, questions: { ...NOBODY, ...questions }, acceptNew, tell: (_host, step) => void steps.push(step) })
+  const network = openNetwork({
+    config,
+    questions: { ...NOBODY, ...questions },
+    acceptNew,
+    tell: (_host, step) => void steps.push(step),
+  })
   onTestFinished(() => network.close())
   return { network, steps }
 }
 
-export const printed = async (connection: Connection, script: string): Promise<string> => text(value(await connection.run(script)).stream)
+export const printed = async (connection: Connection, script: string): Promise<string> =>
+  text(value(await connection.run(script)).stream)

@@ -25,24 +25,35 @@ export interface TestServerOptions extends Partial<ServerConfig> {
 
 /** ssh2 damages a key that begins with a zero byte: such a key is drawn again. */
 export function makeKey(passphrase?: string): { readonly private: string; readonly public: string } {
-  const key = passphrase === undefined ? utils.generateKeyPairSync('ed25519') : utils.generateKeyPairSync('ed25519', { passphrase, cipher: 'aes256-ctr', rounds: 1 })
+  const key =
+    passphrase === undefined
+      ? utils.generateKeyPairSync('ed25519')
+      : utils.generateKeyPairSync('ed25519', { passphrase, cipher: 'aes256-ctr', rounds: 1 })
   return utils.parseKey(key.private, passphrase) instanceof Error ? makeKey(passphrase) : key
 }
 
-const letIn = (context: AuthContext): void => (context.method === 'publickey' ? context.accept() : context.reject(['publickey']))
+const letIn = (context: AuthContext): void =>
+  context.method === 'publickey' ? context.accept() : context.reject(['publickey'])
 
 /** Its key is known, and there is one key to log in with. */
-export async function startTestServer({ login = letIn, connected = () => undefined, ...config }: TestServerOptions = {}): Promise<TestServer> {
+export async function startTestServer({
+  login = letIn,
+  connected = () => undefined,
+  ...config
+}: TestServerOptions = {}): Promise<TestServer> {
   const folder = temporaryFolder()
   const [hostKey, userKey] = [makeKey(), makeKey()]
   const logins: string[] = []
   const clients = new Set<ClientConnection>()
   const server = new Server({ hostKeys: [hostKey.private], ...config }, (client) => {
     clients.add(client)
-    client.on('error', () => undefined).on('close', () => clients.delete(client)).on('authentication', (context) => {
-      logins.push(context.method)
-      login(context)
-    })
+    client
+      .on('error', () => undefined)
+      .on('close', () => clients.delete(client))
+      .on('authentication', (context) => {
+        logins.push(context.method)
+        login(context)
+      })
     connected(client)
   })
   onTestFinished(() => {
@@ -60,7 +71,9 @@ export async function startTestServer({ login = letIn, connected = () => undefin
 interface Inside {
   readonly _protocol: {
     readonly _handlers: { GLOBAL_REQUEST: () => void }
-    readonly _packetRW: { readonly write: { readonly allocStart: number; alloc(length: number): Buffer; finalize(packet: Buffer): Buffer } }
+    readonly _packetRW: {
+      readonly write: { readonly allocStart: number; alloc(length: number): Buffer; finalize(packet: Buffer): Buffer }
+    }
     readonly _cipher: { encrypt(packet: Buffer): void }
     requestSuccess(data: Buffer): void
   }
@@ -77,7 +90,12 @@ export const field = (content: Buffer | string): Buffer => {
 export function claimKey(client: ClientConnection, publicKey: string): Promise<void> {
   const { _protocol: protocol } = client as unknown as Inside
   const { write } = protocol._packetRW
-  const claim = Buffer.concat([Buffer.from([GLOBAL_REQUEST]), field('hostkeys-00@openssh.com'), Buffer.from([0]), field(Buffer.from(publicKey.split(' ')[1] ?? '', 'base64'))])
+  const claim = Buffer.concat([
+    Buffer.from([GLOBAL_REQUEST]),
+    field('hostkeys-00@openssh.com'),
+    Buffer.from([0]),
+    field(Buffer.from(publicKey.split(' ')[1] ?? '', 'base64')),
+  ])
   return new Promise((resolve) => {
     protocol._handlers.GLOBAL_REQUEST = () => {
       protocol.requestSuccess(field(Buffer.concat([field('ssh-ed25519'), field(Buffer.alloc(64, 1))])))
@@ -90,21 +108,60 @@ export function claimKey(client: ClientConnection, publicKey: string): Promise<v
 }
 
 export const settingsOf = (port: number, knownHosts: string, identity: string): HostSettings => ({
-  name: 'db1', address: '127.0.0.1', port, user: 'ops', via: [], proxyCommand: null, hostKeyAlias: null, identityFiles: [identity], identitiesOnly: true, identityAgent: null,
-  certificateFiles: [], userKnownHostsFiles: [knownHosts], globalKnownHostsFiles: [], strictHostKeyChecking: 'yes', hashKnownHosts: false, updateHostKeys: true, namesAlgorithms: false, needsSystemSsh: null,
+  name: 'db1',
+  address: '127.0.0.1',
+  port,
+  user: 'ops',
+  via: [],
+  proxyCommand: null,
+  hostKeyAlias: null,
+  identityFiles: [identity],
+  identitiesOnly: true,
+  identityAgent: null,
+  certificateFiles: [],
+  userKnownHostsFiles: [knownHosts],
+  globalKnownHostsFiles: [],
+  strictHostKeyChecking: 'yes',
+  hashKnownHosts: false,
+  updateHostKeys: true,
+  namesAlgorithms: false,
+  needsSystemSsh: null,
 })
 
 /** Writes the settings as a file for `ssh -F`, and returns its path. */
-export function configOf({ address, port, user, identityFiles, userKnownHostsFiles }: HostSettings, ...more: readonly string[]): string {
+export function configOf(
+  { address, port, user, identityFiles, userKnownHostsFiles }: HostSettings,
+  ...more: readonly string[]
+): string {
   const file = path.join(temporaryFolder(), 'config')
-  writeFileSync(file, [`HostName ${address}`, `Port ${port}`, `User ${user}`, `IdentityFile ${identityFiles[0]}`, 'IdentityAgent none', `UserKnownHostsFile ${userKnownHostsFiles[0]}`, ...more, ''].join('\n'))
+  writeFileSync(
+    file,
+    [
+      `HostName ${address}`,
+      `Port ${port}`,
+      `User ${user}`,
+      `IdentityFile ${identityFiles[0]}`,
+      'IdentityAgent none',
+      `UserKnownHostsFile ${userKnownHostsFiles[0]}`,
+      ...more,
+      '',
+    ].join('\n'),
+  )
   return file
 }
 
 /** Connects as a console does. */
-export function openTestNetwork(settings: HostSettings, questions: Partial<Questions> = {}): { readonly network: Network; readonly steps: Step[] } {
+export function openTestNetwork(
+  settings: HostSettings,
+  questions: Partial<Questions> = {},
+): { readonly network: Network; readonly steps: Step[] } {
   const steps: Step[] = []
-  const network = new Network({ config: null, resolve: () => Promise.resolve(ok(settings)), questions: { ...NOBODY, ...questions }, tell: (_host, step) => void steps.push(step) })
+  const network = new Network({
+    config: null,
+    resolve: () => Promise.resolve(ok(settings)),
+    questions: { ...NOBODY, ...questions },
+    tell: (_host, step) => void steps.push(step),
+  })
   onTestFinished(() => network.close())
   return { network, steps }
 }

@@ -2,7 +2,11 @@
 const PAUSE = { minMs: 5, maxMs: 100, share: 0.05 }
 
 /** Waits for a condition; fails with what was waited for. */
-export async function until<Value>(what: string, timeoutMs: number, condition: () => Promise<Value | undefined | false> | Value | undefined | false): Promise<Value> {
+export async function until<Value>(
+  what: string,
+  timeoutMs: number,
+  condition: () => Promise<Value | undefined | false> | Value | undefined | false,
+): Promise<Value> {
   const beganMs = performance.now()
   for (;;) {
     // Read before the condition, so that a test that stalled past its limit looks once more.
@@ -10,6 +14,8 @@ export async function until<Value>(what: string, timeoutMs: number, condition: (
     const value = await condition()
     if (value !== undefined && value !== false) return value
     if (waitedMs > timeoutMs) throw new Error(`waited ${timeoutMs} ms in vain for: ${what}`)
-    await new Promise((resolve) => setTimeout(resolve, Math.min(PAUSE.maxMs, Math.max(PAUSE.minMs, waitedMs * PAUSE.share))))
+    await new Promise((resolve) =>
+      setTimeout(resolve, Math.min(PAUSE.maxMs, Math.max(PAUSE.minMs, waitedMs * PAUSE.share))),
+    )
   }
 }

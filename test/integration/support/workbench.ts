@@ -1,12 +1,15 @@
 /**
- * A workbench after Maelstrom's: starts real nodes, carries their messages over a network that delays, loses and parts them, and lets
- * clients ask. Messages of clients are delayed and never lost.
+ * A workbench after Maelstrom's: starts real nodes, carries their messages over a network that delays, loses and parts
+ * them, and lets clients ask. Messages of clients are delayed and never lost.
  */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { seededRandom, type Random } from '../../../src/core/base'
 
-export interface Body { readonly type: string; readonly [key: string]: unknown }
+export interface Body {
+  readonly type: string
+  readonly [key: string]: unknown
+}
 
 interface Message {
   readonly src: string
@@ -55,14 +58,21 @@ export class Workbench {
       this.#children.set(id, child)
       this.#exits.push(new Promise((resolve) => child.once('exit', resolve)))
       child.stderr.resume()
-      child.stdin.on('error', () => { /* it has ended */ })
-      createInterface({ input: child.stdout }).on('line', (line) => { this.#said(id, line) })
+      child.stdin.on('error', () => {
+        /* it has ended */
+      })
+      createInterface({ input: child.stdout }).on('line', (line) => {
+        this.#said(id, line)
+      })
     }
   }
 
   async start(): Promise<void> {
-    const answers = await Promise.all(this.nodeIds.map((id) => this.ask('c0', id, { type: 'init', node_id: id, node_ids: this.nodeIds })))
-    for (const answer of answers) if (answer?.type !== 'init_ok') throw new Error(`a node answered init with ${JSON.stringify(answer)}`)
+    const answers = await Promise.all(
+      this.nodeIds.map((id) => this.ask('c0', id, { type: 'init', node_id: id, node_ids: this.nodeIds })),
+    )
+    for (const answer of answers)
+      if (answer?.type !== 'init_ok') throw new Error(`a node answered init with ${JSON.stringify(answer)}`)
   }
 
   /** Null where no answer came in time. */
@@ -90,7 +100,9 @@ export class Workbench {
   /** What the nodes end with when standard input ends. */
   async stop(): Promise<(number | null)[]> {
     for (const child of this.#children.values()) child.stdin.end()
-    const timer = setTimeout(() => { for (const child of this.#children.values()) child.kill('SIGKILL') }, 30_000)
+    const timer = setTimeout(() => {
+      for (const child of this.#children.values()) child.kill('SIGKILL')
+    }, 30_000)
     const codes = await Promise.all(this.#exits)
     clearTimeout(timer)
     return codes
@@ -105,7 +117,8 @@ export class Workbench {
       return
     }
     const { src, dest } = message
-    if (src !== from || !ALPHABET.test(dest) || (dest.startsWith('n') && !this.#children.has(dest))) this.problems.push(`${from} sent ${line.slice(0, 200)}`)
+    if (src !== from || !ALPHABET.test(dest) || (dest.startsWith('n') && !this.#children.has(dest)))
+      this.problems.push(`${from} sent ${line.slice(0, 200)}`)
     else if (dest.startsWith('c')) this.#later(message)
     else this.#between(message)
   }
@@ -113,7 +126,10 @@ export class Workbench {
   #between(message: Message): void {
     const { partition, loss, duplication } = this.network
     this.carried++
-    if (this.#random.next() < loss || (partition.length > 0 && !partition.some((group) => group.includes(message.src) && group.includes(message.dest)))) {
+    if (
+      this.#random.next() < loss ||
+      (partition.length > 0 && !partition.some((group) => group.includes(message.src) && group.includes(message.dest)))
+    ) {
       this.lost++
       return
     }
@@ -124,7 +140,13 @@ export class Workbench {
   #later(message: Message): void {
     const { latencyMs } = this.network
     if (latencyMs === 0) this.#deliver(message)
-    else setTimeout(() => { this.#deliver(message) }, -Math.log(1 - this.#random.next()) * latencyMs)
+    else
+      setTimeout(
+        () => {
+          this.#deliver(message)
+        },
+        -Math.log(1 - this.#random.next()) * latencyMs,
+      )
   }
 
   #deliver({ src, dest, body }: Message): void {

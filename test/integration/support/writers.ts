@@ -4,8 +4,8 @@ import { write, type Client, type Session } from '../../../src/runtime/client'
 const TIMEOUT_MS = 60_000
 
 /**
- * A client whose history can be checked: it alone counts its counter up with compare-and-swap, and leaves a key of its own
- * for each count. An operation applied twice shows as a mismatch that nobody else can have caused.
+ * A client whose history can be checked: it alone counts its counter up with compare-and-swap, and leaves a key of its
+ * own for each count. An operation applied twice shows as a mismatch that nobody else can have caused.
  */
 export class CountingWriter {
   readonly name: string
@@ -43,7 +43,8 @@ export class CountingWriter {
     const held = await this.client.get(`count/${this.name}`, TIMEOUT_MS)
     const count = held.ok && held.value !== null ? Number(utf8Decode(held.value)) : 0
     if (!held.ok) problems.push(`${this.name}: ${held.error.message}`)
-    else if (count !== this.acknowledged) problems.push(`${this.name}: counted to ${this.acknowledged}, the cluster holds ${count}`)
+    else if (count !== this.acknowledged)
+      problems.push(`${this.name}: counted to ${this.acknowledged}, the cluster holds ${count}`)
     const there = new Set<string>()
     for (let from = `key/${this.name}/`, more = true; more;) {
       const page = await this.client.list(from, 1000, TIMEOUT_MS)
@@ -61,14 +62,22 @@ export class CountingWriter {
     while (!this.stopped) {
       const next = this.acknowledged + 1
       const expected = this.acknowledged === 0 ? null : utf8Encode(String(this.acknowledged))
-      const counted = await write(session, { kind: 'compare-and-swap', key: `count/${this.name}`, expected, value: utf8Encode(String(next)) }, performance.now() + TIMEOUT_MS)
+      const counted = await write(
+        session,
+        { kind: 'compare-and-swap', key: `count/${this.name}`, expected, value: utf8Encode(String(next)) },
+        performance.now() + TIMEOUT_MS,
+      )
       if (counted.kind !== 'done') {
         this.problems.push(`${this.name}: counting to ${next} ended with ${JSON.stringify(counted)}`)
         return
       }
       this.acknowledged = next
       const key = `key/${this.name}/${String(next).padStart(8, '0')}`
-      const put = await write(session, { kind: 'put', key, value: utf8Encode('x'.repeat(64)) }, performance.now() + TIMEOUT_MS)
+      const put = await write(
+        session,
+        { kind: 'put', key, value: utf8Encode('x'.repeat(64)) },
+        performance.now() + TIMEOUT_MS,
+      )
       if (put.kind === 'done') this.keys.push(key)
       else if (put.kind === 'unknown') this.unknownOutcomes += 1
       else this.problems.push(`${key} ended with ${JSON.stringify(put)}`)

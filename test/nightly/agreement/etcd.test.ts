@@ -2,7 +2,12 @@ import type { Target } from '../../../src/contract/engines'
 import { present } from '../../../src/core/base'
 import { canStallDisks, firewallBefore, stallDisk, type Firewall } from '../../integration/engines/support/hanging'
 import { Servers } from '../../integration/engines/support/servers'
-import { EtcdTestCluster, etcdInstalled, type EtcdMemberProcess, type EtcdOptions } from '../../integration/support/etcd-cluster'
+import {
+  EtcdTestCluster,
+  etcdInstalled,
+  type EtcdMemberProcess,
+  type EtcdOptions,
+} from '../../integration/support/etcd-cluster'
 import { freePorts } from '../../integration/support/ports'
 import { until } from '../../integration/support/until'
 import { agreement, type Situation, type Table } from './table'
@@ -24,7 +29,8 @@ class Cluster {
 
   static async start(options: EtcdOptions = {}): Promise<Cluster> {
     const cluster = new Cluster(await EtcdTestCluster.start({ electionMs: 1_000, ...options }))
-    for (const { name, clientPort } of cluster.etcd.members) cluster.firewalls.set(name, await firewallBefore('127.0.0.1', clientPort))
+    for (const { name, clientPort } of cluster.etcd.members)
+      cluster.firewalls.set(name, await firewallBefore('127.0.0.1', clientPort))
     cluster.endpoints = [...cluster.firewalls.values()].map(({ endpoint }) => endpoint)
     return cluster
   }
@@ -40,7 +46,8 @@ class Cluster {
 
   /** The leader is the first to go. */
   async kill(count: number): Promise<void> {
-    for (const { name } of (await this.etcd.byRank()).slice(0, count)) await Promise.all([this.etcd.kill(name), this.firewalls.get(name)?.shut()])
+    for (const { name } of (await this.etcd.byRank()).slice(0, count))
+      await Promise.all([this.etcd.kill(name), this.firewalls.get(name)?.shut()])
   }
 
   async stall(rank: number): Promise<void> {
@@ -55,7 +62,11 @@ class Cluster {
   async addUnstarted(): Promise<void> {
     const [port] = await freePorts(1)
     // etcd refuses changes for some seconds after a member has started.
-    await until('the member is added', 30_000, () => this.etcd.ctl(['member', 'add', 'n9', `--peer-urls=http://127.0.0.1:${port}`]).status === 0)
+    await until(
+      'the member is added',
+      30_000,
+      () => this.etcd.ctl(['member', 'add', 'n9', `--peer-urls=http://127.0.0.1:${port}`]).status === 0,
+    )
   }
 
   async restore(): Promise<void> {
@@ -89,76 +100,139 @@ const withStrace = (...rows: Situation<Cluster>[]): Situation<Cluster>[] => (can
 const restore = (cluster: Cluster) => cluster.restore()
 const fail = (cluster: Cluster, count: number) => cluster.kill(count)
 
-table(() => Cluster.start(), [
-  { name: 'three voters are healthy', arrange: () => Promise.resolve(), writes: 'accepted', canLose: 1, alerts: [], fail, restore },
-  {
-    name: 'the leader is killed', arrange: (cluster) => cluster.kill(1), restore,
-    writes: 'accepted', canLose: 0, alerts: ['node-failed'], passing: ['no-leader'],
-  },
-  {
-    name: 'a follower is frozen', arrange: async (cluster) => cluster.etcd.hang((await cluster.at(1)).name), restore,
-    writes: 'accepted', canLose: 0, says: /is silent/, alerts: ['node-failed'],
-  },
-  {
-    name: 'both followers are frozen', restore,
-    arrange: async ({ etcd }) => Promise.all((await etcd.byRank()).slice(1).map(({ name }) => etcd.hang(name))),
-    writes: 'refused', alerts: ['node-failed', 'quorum-lost'],
-  },
-  {
-    name: 'only the console cannot reach a follower', arrange: (cluster) => cluster.hide(1), restore,
-    writes: 'accepted', alerts: ['not-observed'],
-  },
-  {
-    name: 'only the console cannot reach the leader', arrange: (cluster) => cluster.hide(0), restore,
-    writes: 'accepted', alerts: ['not-observed'],
-  },
-  ...withStrace({
-    name: 'the disk of a follower hangs', arrange: (cluster) => cluster.stall(1), restore,
-    writes: 'accepted', canLose: 0, alerts: ['etcd.follower-stalled'],
-  }, {
-    name: 'the disk of the leader hangs, and another member takes over', arrange: (cluster) => cluster.stall(0), restore,
-    writes: 'accepted', canLose: 0, alerts: ['etcd.follower-stalled', 'members-disagree'],
-  }),
-  {
-    name: 'a fourth voter was added and never started', arrange: (cluster) => cluster.addUnstarted(),
-    restore: async ({ etcd }) => etcd.must(`member remove ${/^(\w+), unstarted/m.exec(etcd.must('member list'))?.[1] ?? ''}`),
-    writes: 'accepted', canLose: 0, alerts: ['etcd.member-unstarted', 'node-failed'],
-  },
-  {
-    name: 'the alarm CORRUPT is raised',
-    arrange: async (cluster) => fetch(`http://${(await cluster.at(0)).endpoint}/v3/maintenance/alarm`, {
-      method: 'POST', body: JSON.stringify({ action: 'ACTIVATE', alarm: 'CORRUPT', memberID: '1' }),
-    }),
-    writes: 'refused', says: /CORRUPT/, alerts: ['engine-alarm'],
-  },
-])
-
-table(() => Cluster.start({ members: 1, quotaBytes: QUOTA_BYTES }), [
-  ...withStrace({
-    name: 'the disk of the only member hangs', arrange: (cluster) => cluster.stall(0), restore,
-    writes: 'refused', says: /Writes wait at n1/, alerts: ['etcd.leader-stalled'],
-  }),
-  {
-    name: 'a second voter was added and never started', arrange: (cluster) => cluster.addUnstarted(),
-    writes: 'refused', alerts: ['etcd.member-unstarted', 'node-failed', 'quorum-lost'],
-  },
-  {
-    name: 'the database is full', arrange: ({ etcd }) => etcd.fill(),
-    writes: 'refused', says: /NOSPACE/, alerts: ['engine-alarm', 'quota'], passing: ['etcd.quota-reached'],
-  },
-  {
-    name: 'the database is at its quota, and no write has raised the alarm yet',
-    async arrange(cluster, watched) {
-      cluster.etcd.ctl(['put', 'large'], 'x'.repeat(1_000_000))
-      await until('the value is in the file', 30_000, () => / MB, true/.test(cluster.etcd.must('endpoint status')))
-      await cluster.etcd.kill('n1')
-      cluster.etcd.restart('n1', ['--quota-backend-bytes', '500000'])
-      await watched.untilSaid(/^Writes have stopped.* has reached its quota/)
-      await watched.untilFiring('etcd.quota-reached')
+table(
+  () => Cluster.start(),
+  [
+    {
+      name: 'three voters are healthy',
+      arrange: () => Promise.resolve(),
+      writes: 'accepted',
+      canLose: 1,
+      alerts: [],
+      fail,
+      restore,
     },
-    writes: 'refused', alerts: ['engine-alarm', 'quota'], passing: ['etcd.quota-reached', 'node-failed', 'quorum-lost', 'no-leader'],
-  },
-])
+    {
+      name: 'the leader is killed',
+      arrange: (cluster) => cluster.kill(1),
+      restore,
+      writes: 'accepted',
+      canLose: 0,
+      alerts: ['node-failed'],
+      passing: ['no-leader'],
+    },
+    {
+      name: 'a follower is frozen',
+      arrange: async (cluster) => cluster.etcd.hang((await cluster.at(1)).name),
+      restore,
+      writes: 'accepted',
+      canLose: 0,
+      says: /is silent/,
+      alerts: ['node-failed'],
+    },
+    {
+      name: 'both followers are frozen',
+      restore,
+      arrange: async ({ etcd }) => Promise.all((await etcd.byRank()).slice(1).map(({ name }) => etcd.hang(name))),
+      writes: 'refused',
+      alerts: ['node-failed', 'quorum-lost'],
+    },
+    {
+      name: 'only the console cannot reach a follower',
+      arrange: (cluster) => cluster.hide(1),
+      restore,
+      writes: 'accepted',
+      alerts: ['not-observed'],
+    },
+    {
+      name: 'only the console cannot reach the leader',
+      arrange: (cluster) => cluster.hide(0),
+      restore,
+      writes: 'accepted',
+      alerts: ['not-observed'],
+    },
+    ...withStrace(
+      {
+        name: 'the disk of a follower hangs',
+        arrange: (cluster) => cluster.stall(1),
+        restore,
+        writes: 'accepted',
+        canLose: 0,
+        alerts: ['etcd.follower-stalled'],
+      },
+      {
+        name: 'the disk of the leader hangs, and another member takes over',
+        arrange: (cluster) => cluster.stall(0),
+        restore,
+        writes: 'accepted',
+        canLose: 0,
+        alerts: ['etcd.follower-stalled', 'members-disagree'],
+      },
+    ),
+    {
+      name: 'a fourth voter was added and never started',
+      arrange: (cluster) => cluster.addUnstarted(),
+      restore: async ({ etcd }) =>
+        etcd.must(`member remove ${/^(\w+), unstarted/m.exec(etcd.must('member list'))?.[1] ?? ''}`),
+      writes: 'accepted',
+      canLose: 0,
+      alerts: ['etcd.member-unstarted', 'node-failed'],
+    },
+    {
+      name: 'the alarm CORRUPT is raised',
+      arrange: async (cluster) =>
+        fetch(`http://${(await cluster.at(0)).endpoint}/v3/maintenance/alarm`, {
+          method: 'POST',
+          body: JSON.stringify({ action: 'ACTIVATE', alarm: 'CORRUPT', memberID: '1' }),
+        }),
+      writes: 'refused',
+      says: /CORRUPT/,
+      alerts: ['engine-alarm'],
+    },
+  ],
+)
+
+table(
+  () => Cluster.start({ members: 1, quotaBytes: QUOTA_BYTES }),
+  [
+    ...withStrace({
+      name: 'the disk of the only member hangs',
+      arrange: (cluster) => cluster.stall(0),
+      restore,
+      writes: 'refused',
+      says: /Writes wait at n1/,
+      alerts: ['etcd.leader-stalled'],
+    }),
+    {
+      name: 'a second voter was added and never started',
+      arrange: (cluster) => cluster.addUnstarted(),
+      writes: 'refused',
+      alerts: ['etcd.member-unstarted', 'node-failed', 'quorum-lost'],
+    },
+    {
+      name: 'the database is full',
+      arrange: ({ etcd }) => etcd.fill(),
+      writes: 'refused',
+      says: /NOSPACE/,
+      alerts: ['engine-alarm', 'quota'],
+      passing: ['etcd.quota-reached'],
+    },
+    {
+      name: 'the database is at its quota, and no write has raised the alarm yet',
+      async arrange(cluster, watched) {
+        cluster.etcd.ctl(['put', 'large'], 'x'.repeat(1_000_000))
+        await until('the value is in the file', 30_000, () => / MB, true/.test(cluster.etcd.must('endpoint status')))
+        await cluster.etcd.kill('n1')
+        cluster.etcd.restart('n1', ['--quota-backend-bytes', '500000'])
+        await watched.untilSaid(/^Writes have stopped.* has reached its quota/)
+        await watched.untilFiring('etcd.quota-reached')
+      },
+      writes: 'refused',
+      alerts: ['engine-alarm', 'quota'],
+      passing: ['etcd.quota-reached', 'node-failed', 'quorum-lost', 'no-leader'],
+    },
+  ],
+)
 
 table(async () => {
   const cluster = await Cluster.start()
@@ -167,12 +241,22 @@ table(async () => {
   return cluster
 }, [
   {
-    name: 'with authentication, the quorum is lost', arrange: (cluster) => cluster.kill(2), restore,
-    writes: 'refused', says: /1 of 3 voters/, alerts: ['node-failed', 'quorum-lost'],
+    name: 'with authentication, the quorum is lost',
+    arrange: (cluster) => cluster.kill(2),
+    restore,
+    writes: 'refused',
+    says: /1 of 3 voters/,
+    alerts: ['node-failed', 'quorum-lost'],
   },
   {
-    name: 'with authentication, a learner has joined', arrange: ({ etcd }) => etcd.addLearner('learner'), fail,
-    writes: 'accepted', canLose: 1, says: /learner is a learner/, alerts: [], passing: ['node-failed', 'etcd.member-unstarted'],
+    name: 'with authentication, a learner has joined',
+    arrange: ({ etcd }) => etcd.addLearner('learner'),
+    fail,
+    writes: 'accepted',
+    canLose: 1,
+    says: /learner is a learner/,
+    alerts: [],
+    passing: ['node-failed', 'etcd.member-unstarted'],
   },
 ])
 
@@ -180,15 +264,32 @@ table(async () => {
   const cluster = await Cluster.start()
   const [port] = await freePorts(1)
   const endpoint = `127.0.0.1:${port}`
-  cluster.gateway.start('gateway', ['etcd', 'gateway', 'start', `--endpoints=${cluster.etcd.endpoints.join()}`, `--listen-addr=${endpoint}`])
+  cluster.gateway.start('gateway', [
+    'etcd',
+    'gateway',
+    'start',
+    `--endpoints=${cluster.etcd.endpoints.join()}`,
+    `--listen-addr=${endpoint}`,
+  ])
   await until('the gateway answers', 30_000, () => cluster.etcd.ctlAt({ endpoint }, 'endpoint', 'status'))
   cluster.endpoints = [endpoint]
   return cluster
-}, [{
-  name: 'a load balancer is in front, and the member that it led to is killed',
-  async arrange({ etcd, endpoints }, watched) {
-    const { moment } = await watched.see()
-    await etcd.kill(present(moment.expected.find(({ endpoint }) => endpoints.includes(endpoint)), 'one is asked through it').name)
+}, [
+  {
+    name: 'a load balancer is in front, and the member that it led to is killed',
+    async arrange({ etcd, endpoints }, watched) {
+      const { moment } = await watched.see()
+      await etcd.kill(
+        present(
+          moment.expected.find(({ endpoint }) => endpoints.includes(endpoint)),
+          'one is asked through it',
+        ).name,
+      )
+    },
+    writes: 'accepted',
+    canLose: 0,
+    says: /refuses connections/,
+    alerts: ['node-failed'],
+    passing: ['no-leader'],
   },
-  writes: 'accepted', canLose: 0, says: /refuses connections/, alerts: ['node-failed'], passing: ['no-leader'],
-}])
+])

@@ -1,6 +1,13 @@
 import { createConnection, type Connection } from 'mysql2/promise'
 import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
-import { commandsOfReadme, hasMariadb, MariadbCluster, MONITOR, NUMBERS, type MariadbServers } from '../../integration/engines/support/mariadb'
+import {
+  commandsOfReadme,
+  hasMariadb,
+  MariadbCluster,
+  MONITOR,
+  NUMBERS,
+  type MariadbServers,
+} from '../../integration/engines/support/mariadb'
 import { installed } from '../../integration/engines/support/servers'
 import { agreement, type Situation } from './table'
 
@@ -42,136 +49,246 @@ async function closeRing(cluster: MariadbCluster): Promise<void> {
   await cluster.sql(1, 'SET GLOBAL rpl_semi_sync_master_enabled = 0')
   await cluster.catchUp(2, 1)
   await cluster.follow(1, 2)
-  await onEach([1, 2], (n) => cluster.sql(n, `SET GLOBAL gtid_domain_id = ${n}, auto_increment_increment = 2, auto_increment_offset = ${n}, read_only = 0`))
+  await onEach([1, 2], (n) =>
+    cluster.sql(
+      n,
+      `SET GLOBAL gtid_domain_id = ${n}, auto_increment_increment = 2, auto_increment_offset = ${n}, read_only = 0`,
+    ),
+  )
   writers = [1, 2]
 }
 
 const OF_A_RESTART = ['node-failed', 'no-leader']
 
-const REPLICATION: readonly Situation<MariadbCluster>[] = [{
-  name: 'read_only on the primary', ...setting([1], 'read_only', '1'),
-  writes: 'refused', says: /read_only is on/, alerts: ['mariadb.read-only'],
-}, {
-  name: 'tx_read_only on the primary', ...setting([1], 'tx_read_only', '1'),
-  writes: 'refused', says: /tx_read_only is on/, alerts: ['mariadb.read-only-transactions'],
-}, {
-  name: 'FLUSH TABLES WITH READ LOCK on the primary', ...holding([1], 'FLUSH TABLES WITH READ LOCK'),
-  writes: 'refused', says: /global lock/, alerts: ['mariadb.commit-lock'],
-}, {
-  name: 'BACKUP STAGE BLOCK_COMMIT on the primary', ...holding([1], 'BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT'),
-  writes: 'refused', says: /global lock/, alerts: ['mariadb.commit-lock'],
-}, {
-  name: 'BACKUP STAGE BLOCK_DDL on the primary', ...holding([1], 'BACKUP STAGE START; BACKUP STAGE BLOCK_DDL'),
-  writes: 'accepted', canLose: 2, alerts: [],
-}, {
-  name: 'a global lock waits for a long write',
-  async arrange(cluster) {
-    await cluster.sql(1, commandsOfReadme('GRANT PROCESS'))
-    // A global right reaches only new sessions.
-    await cluster.sql(1, `KILL USER ${MONITOR.user}`)
-    await cluster.hold(1, 'LOCK TABLES shop.orders WRITE')
-    void cluster.sql(1, 'FLUSH TABLES WITH READ LOCK').catch(() => undefined)
+const REPLICATION: readonly Situation<MariadbCluster>[] = [
+  {
+    name: 'read_only on the primary',
+    ...setting([1], 'read_only', '1'),
+    writes: 'refused',
+    says: /read_only is on/,
+    alerts: ['mariadb.read-only'],
   },
-  async restore(cluster) {
-    await cluster.release(1)
-    await cluster.sql(1, `REVOKE PROCESS ON *.* FROM ${MONITOR.user}`)
+  {
+    name: 'tx_read_only on the primary',
+    ...setting([1], 'tx_read_only', '1'),
+    writes: 'refused',
+    says: /tx_read_only is on/,
+    alerts: ['mariadb.read-only-transactions'],
   },
-  writes: 'refused', unknownBecause: 'The process list shows that statements wait, and not that all would.', alerts: ['mariadb.commits-wait'],
-}, {
-  name: 'no replica is semi-synchronous',
-  arrange: (cluster) => onEach([2, 3], (n) => reconfigure(cluster, n, 'SET GLOBAL rpl_semi_sync_slave_enabled = 0')),
-  restore: (cluster) => reconfigure(cluster, 2, 'SET GLOBAL rpl_semi_sync_slave_enabled = 1').then(() => cluster.takesWrite(1)),
-  writes: 'refused', says: /semi-synchronous/, alerts: ['mariadb.semi-sync-wait'],
-}, {
-  name: 'the only semi-synchronous replica hangs',
-  async arrange(cluster) {
-    await reconfigure(cluster, 3, 'SET GLOBAL rpl_semi_sync_slave_enabled = 0')
-    await cluster.sql(1, 'SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC')
-    cluster.servers.pause('m2')
+  {
+    name: 'FLUSH TABLES WITH READ LOCK on the primary',
+    ...holding([1], 'FLUSH TABLES WITH READ LOCK'),
+    writes: 'refused',
+    says: /global lock/,
+    alerts: ['mariadb.commit-lock'],
   },
-  async restore(cluster) {
-    cluster.servers.resume('m2')
-    await cluster.catchUp(2, 1)
-    await cluster.sql(1, 'SET GLOBAL rpl_semi_sync_master_wait_point = DEFAULT')
+  {
+    name: 'BACKUP STAGE BLOCK_COMMIT on the primary',
+    ...holding([1], 'BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT'),
+    writes: 'refused',
+    says: /global lock/,
+    alerts: ['mariadb.commit-lock'],
   },
-  writes: 'refused', says: /semi-synchronous/, alerts: ['mariadb.semi-sync-wait', 'node-failed'],
-}, {
-  name: 'max_connections is reached',
-  async arrange(cluster) {
-    sessions = await Promise.all(Array.from({ length: 10 }, () => createConnection({ socketPath: `${cluster.servers.directory}/m1.sock`, user: 'root' })))
-    await sessions[0]?.query('SET GLOBAL max_connections = 10')
+  {
+    name: 'BACKUP STAGE BLOCK_DDL on the primary',
+    ...holding([1], 'BACKUP STAGE START; BACKUP STAGE BLOCK_DDL'),
+    writes: 'accepted',
+    canLose: 2,
+    alerts: [],
   },
-  async restore() {
-    await sessions[0]?.query('SET GLOBAL max_connections = DEFAULT')
-    await Promise.all(sessions.map((each) => each.end()))
+  {
+    name: 'a global lock waits for a long write',
+    async arrange(cluster) {
+      await cluster.sql(1, commandsOfReadme('GRANT PROCESS'))
+      // A global right reaches only new sessions.
+      await cluster.sql(1, `KILL USER ${MONITOR.user}`)
+      await cluster.hold(1, 'LOCK TABLES shop.orders WRITE')
+      void cluster.sql(1, 'FLUSH TABLES WITH READ LOCK').catch(() => undefined)
+    },
+    async restore(cluster) {
+      await cluster.release(1)
+      await cluster.sql(1, `REVOKE PROCESS ON *.* FROM ${MONITOR.user}`)
+    },
+    writes: 'refused',
+    unknownBecause: 'The process list shows that statements wait, and not that all would.',
+    alerts: ['mariadb.commits-wait'],
   },
-  writes: 'refused', unknownBecause: 'Clients that are connected already can still write.', says: /max_connections/, alerts: ['mariadb.no-connections'],
-}, {
-  name: 'only the monitoring user is locked out of the primary',
-  arrange: (cluster) => cluster.sql(1, `SET sql_log_bin = 0; ALTER USER ${MONITOR.user} ACCOUNT LOCK; KILL USER ${MONITOR.user}`),
-  restore: (cluster) => cluster.sql(1, `SET sql_log_bin = 0; ALTER USER ${MONITOR.user} ACCOUNT UNLOCK`),
-  writes: 'accepted', unknownBecause: 'The primary cannot be asked.', alerts: ['not-observed'],
-}, {
-  name: 'a replica with a filter', ...onReplica("SET GLOBAL replicate_wild_ignore_table = 'logs.%'", "SET GLOBAL replicate_wild_ignore_table = ''"),
-  writes: 'accepted', canLose: 1, says: /Replicate_Wild_Ignore_Table/, alerts: [],
-}, {
-  name: 'a replica whose SQL thread is stopped',
-  arrange: (cluster) => cluster.sql(3, 'STOP SLAVE SQL_THREAD'), restore: (cluster) => cluster.sql(3, 'START SLAVE'),
-  writes: 'accepted', canLose: 1, alerts: ['mariadb.sql-stopped'],
-}, {
-  name: 'a replica with an errant GTID that later writes have passed',
-  arrange: (cluster) => cluster.sql(3, 'CREATE DATABASE stray').then(() => cluster.sql(1, 'INSERT INTO shop.orders VALUES ();'.repeat(3))),
-  restore: (cluster) => reconfigure(cluster, 3, 'RESET MASTER'),
-  writes: 'accepted', canLose: 1, says: /gtid_binlog_state 0-3-/, alerts: ['cannot-take-over'],
-}, {
-  name: 'a replica without log_bin',
-  arrange: (cluster) => cluster.restart(3, '--skip-log-bin'), restore: (cluster) => cluster.restart(3),
-  writes: 'accepted', canLose: 1, says: /log_bin=OFF/, alerts: [], passing: ['node-failed'],
-}, {
-  name: 'a chain',
-  async arrange(cluster, watched) {
-    await cluster.follow(3, 2)
-    await watched.untilSeen('the chain', ({ moment }) => moment.observations.some(({ nodeId, groups }) => nodeId === '3' && groups[0]?.leaderId === '2'))
+  {
+    name: 'no replica is semi-synchronous',
+    arrange: (cluster) => onEach([2, 3], (n) => reconfigure(cluster, n, 'SET GLOBAL rpl_semi_sync_slave_enabled = 0')),
+    restore: (cluster) =>
+      reconfigure(cluster, 2, 'SET GLOBAL rpl_semi_sync_slave_enabled = 1').then(() => cluster.takesWrite(1)),
+    writes: 'refused',
+    says: /semi-synchronous/,
+    alerts: ['mariadb.semi-sync-wait'],
   },
-  writes: 'accepted', canLose: 2, alerts: [], fail: promoteNext,
-}, {
-  name: 'a chain whose relay has no log_slave_updates',
-  arrange: (cluster) => cluster.follow(3, 2).then(() => cluster.restart(2, '--skip-log-slave-updates')),
-  restore: (cluster) => cluster.follow(3, 1).then(() => cluster.restart(2)),
-  writes: 'accepted', canLose: 1, says: /log_slave_updates=OFF/, alerts: ['cannot-take-over'], passing: ['node-failed', 'standby-astray'],
-}, {
-  name: 'a delayed replica', arrange: (cluster) => reconfigure(cluster, 3, 'CHANGE MASTER TO MASTER_DELAY = 3600'),
-  writes: 'accepted', canLose: 1, says: /MASTER_DELAY=3600/, alerts: [], fail: promoteNext,
-}, {
-  name: 'innodb_force_recovery on the primary',
-  arrange: (cluster) => cluster.restart(1, '--skip-read-only', '--innodb-force-recovery=5'),
-  restore: (cluster) => cluster.restart(1, '--skip-read-only'),
-  writes: 'refused', says: /innodb_force_recovery=5/, alerts: ['mariadb.innodb-read-only'], passing: OF_A_RESTART,
-}, {
-  name: 'innodb_read_only on the primary',
-  arrange: (cluster) => cluster.restart(1, '--skip-read-only', '--innodb-read-only'),
-  restore: (cluster) => cluster.restart(1, '--skip-read-only'),
-  writes: 'refused', says: /innodb_read_only=ON/, alerts: ['mariadb.innodb-read-only'], passing: OF_A_RESTART,
-}, {
-  name: 'two primaries follow each other', arrange: closeRing,
-  writes: 'accepted', canLose: 2, says: /each other/, alerts: [], fail: promoteNext,
-}, {
-  name: 'two primaries, and one direction has stopped',
-  arrange: (cluster) => closeRing(cluster).then(() => cluster.sql(2, 'STOP SLAVE')),
-  writes: 'accepted', says: /Split brain/, alerts: ['mariadb.replication-stopped', 'two-primaries'],
-}, {
-  name: 'two primaries feed one multi-source replica',
-  async arrange(cluster) {
-    await cluster.sql(1, 'SET GLOBAL rpl_semi_sync_master_enabled = 0, gtid_domain_id = 1')
-    await onEach([2, 3], (n) => cluster.catchUp(n, 1))
-    await cluster.sql(2, 'STOP SLAVE; RESET SLAVE ALL')
-    await cluster.connectTo(3, 2, 'second')
-    await cluster.sql(2, 'SET GLOBAL gtid_domain_id = 2, read_only = 0')
-    await onEach([1, 2], (n) => cluster.sql(n, `SET GLOBAL auto_increment_increment = 2, auto_increment_offset = ${n}`))
-    writers = [1, 2]
+  {
+    name: 'the only semi-synchronous replica hangs',
+    async arrange(cluster) {
+      await reconfigure(cluster, 3, 'SET GLOBAL rpl_semi_sync_slave_enabled = 0')
+      await cluster.sql(1, 'SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC')
+      cluster.servers.pause('m2')
+    },
+    async restore(cluster) {
+      cluster.servers.resume('m2')
+      await cluster.catchUp(2, 1)
+      await cluster.sql(1, 'SET GLOBAL rpl_semi_sync_master_wait_point = DEFAULT')
+    },
+    writes: 'refused',
+    says: /semi-synchronous/,
+    alerts: ['mariadb.semi-sync-wait', 'node-failed'],
   },
-  writes: 'accepted', canLose: 1, says: /sources of one replica/, alerts: [],
-}]
+  {
+    name: 'max_connections is reached',
+    async arrange(cluster) {
+      sessions = await Promise.all(
+        Array.from({ length: 10 }, () =>
+          createConnection({ socketPath: `${cluster.servers.directory}/m1.sock`, user: 'root' }),
+        ),
+      )
+      await sessions[0]?.query('SET GLOBAL max_connections = 10')
+    },
+    async restore() {
+      await sessions[0]?.query('SET GLOBAL max_connections = DEFAULT')
+      await Promise.all(sessions.map((each) => each.end()))
+    },
+    writes: 'refused',
+    unknownBecause: 'Clients that are connected already can still write.',
+    says: /max_connections/,
+    alerts: ['mariadb.no-connections'],
+  },
+  {
+    name: 'only the monitoring user is locked out of the primary',
+    arrange: (cluster) =>
+      cluster.sql(1, `SET sql_log_bin = 0; ALTER USER ${MONITOR.user} ACCOUNT LOCK; KILL USER ${MONITOR.user}`),
+    restore: (cluster) => cluster.sql(1, `SET sql_log_bin = 0; ALTER USER ${MONITOR.user} ACCOUNT UNLOCK`),
+    writes: 'accepted',
+    unknownBecause: 'The primary cannot be asked.',
+    alerts: ['not-observed'],
+  },
+  {
+    name: 'a replica with a filter',
+    ...onReplica("SET GLOBAL replicate_wild_ignore_table = 'logs.%'", "SET GLOBAL replicate_wild_ignore_table = ''"),
+    writes: 'accepted',
+    canLose: 1,
+    says: /Replicate_Wild_Ignore_Table/,
+    alerts: [],
+  },
+  {
+    name: 'a replica whose SQL thread is stopped',
+    arrange: (cluster) => cluster.sql(3, 'STOP SLAVE SQL_THREAD'),
+    restore: (cluster) => cluster.sql(3, 'START SLAVE'),
+    writes: 'accepted',
+    canLose: 1,
+    alerts: ['mariadb.sql-stopped'],
+  },
+  {
+    name: 'a replica with an errant GTID that later writes have passed',
+    arrange: (cluster) =>
+      cluster
+        .sql(3, 'CREATE DATABASE stray')
+        .then(() => cluster.sql(1, 'INSERT INTO shop.orders VALUES ();'.repeat(3))),
+    restore: (cluster) => reconfigure(cluster, 3, 'RESET MASTER'),
+    writes: 'accepted',
+    canLose: 1,
+    says: /gtid_binlog_state 0-3-/,
+    alerts: ['cannot-take-over'],
+  },
+  {
+    name: 'a replica without log_bin',
+    arrange: (cluster) => cluster.restart(3, '--skip-log-bin'),
+    restore: (cluster) => cluster.restart(3),
+    writes: 'accepted',
+    canLose: 1,
+    says: /log_bin=OFF/,
+    alerts: [],
+    passing: ['node-failed'],
+  },
+  {
+    name: 'a chain',
+    async arrange(cluster, watched) {
+      await cluster.follow(3, 2)
+      await watched.untilSeen('the chain', ({ moment }) =>
+        moment.observations.some(({ nodeId, groups }) => nodeId === '3' && groups[0]?.leaderId === '2'),
+      )
+    },
+    writes: 'accepted',
+    canLose: 2,
+    alerts: [],
+    fail: promoteNext,
+  },
+  {
+    name: 'a chain whose relay has no log_slave_updates',
+    arrange: (cluster) => cluster.follow(3, 2).then(() => cluster.restart(2, '--skip-log-slave-updates')),
+    restore: (cluster) => cluster.follow(3, 1).then(() => cluster.restart(2)),
+    writes: 'accepted',
+    canLose: 1,
+    says: /log_slave_updates=OFF/,
+    alerts: ['cannot-take-over'],
+    passing: ['node-failed', 'standby-astray'],
+  },
+  {
+    name: 'a delayed replica',
+    arrange: (cluster) => reconfigure(cluster, 3, 'CHANGE MASTER TO MASTER_DELAY = 3600'),
+    writes: 'accepted',
+    canLose: 1,
+    says: /MASTER_DELAY=3600/,
+    alerts: [],
+    fail: promoteNext,
+  },
+  {
+    name: 'innodb_force_recovery on the primary',
+    arrange: (cluster) => cluster.restart(1, '--skip-read-only', '--innodb-force-recovery=5'),
+    restore: (cluster) => cluster.restart(1, '--skip-read-only'),
+    writes: 'refused',
+    says: /innodb_force_recovery=5/,
+    alerts: ['mariadb.innodb-read-only'],
+    passing: OF_A_RESTART,
+  },
+  {
+    name: 'innodb_read_only on the primary',
+    arrange: (cluster) => cluster.restart(1, '--skip-read-only', '--innodb-read-only'),
+    restore: (cluster) => cluster.restart(1, '--skip-read-only'),
+    writes: 'refused',
+    says: /innodb_read_only=ON/,
+    alerts: ['mariadb.innodb-read-only'],
+    passing: OF_A_RESTART,
+  },
+  {
+    name: 'two primaries follow each other',
+    arrange: closeRing,
+    writes: 'accepted',
+    canLose: 2,
+    says: /each other/,
+    alerts: [],
+    fail: promoteNext,
+  },
+  {
+    name: 'two primaries, and one direction has stopped',
+    arrange: (cluster) => closeRing(cluster).then(() => cluster.sql(2, 'STOP SLAVE')),
+    writes: 'accepted',
+    says: /Split brain/,
+    alerts: ['mariadb.replication-stopped', 'two-primaries'],
+  },
+  {
+    name: 'two primaries feed one multi-source replica',
+    async arrange(cluster) {
+      await cluster.sql(1, 'SET GLOBAL rpl_semi_sync_master_enabled = 0, gtid_domain_id = 1')
+      await onEach([2, 3], (n) => cluster.catchUp(n, 1))
+      await cluster.sql(2, 'STOP SLAVE; RESET SLAVE ALL')
+      await cluster.connectTo(3, 2, 'second')
+      await cluster.sql(2, 'SET GLOBAL gtid_domain_id = 2, read_only = 0')
+      await onEach([1, 2], (n) =>
+        cluster.sql(n, `SET GLOBAL auto_increment_increment = 2, auto_increment_offset = ${n}`),
+      )
+      writers = [1, 2]
+    },
+    writes: 'accepted',
+    canLose: 1,
+    says: /sources of one replica/,
+    alerts: [],
+  },
+]
 
 agreement('MariaDB with GTID replication', {
   isInstalled: hasMariadb(),
@@ -179,65 +296,118 @@ agreement('MariaDB with GTID replication', {
     writers = [1]
     return MariadbCluster.start()
   },
-  tryWrite: async (cluster) => ((await onEach(writers, (n) => cluster.takesWrite(n))).every(Boolean) ? 'accepted' : 'refused'),
+  tryWrite: async (cluster) =>
+    (await onEach(writers, (n) => cluster.takesWrite(n))).every(Boolean) ? 'accepted' : 'refused',
   situations: REPLICATION,
 })
 
-const killFirst = (cluster: GaleraCluster, count: number) => onEach(NUMBERS.slice(0, count), (n) => cluster.servers.kill(`m${n}`))
+const killFirst = (cluster: GaleraCluster, count: number) =>
+  onEach(NUMBERS.slice(0, count), (n) => cluster.servers.kill(`m${n}`))
 
 const WITH_ARBITRATOR: Situation<GaleraCluster> = {
   name: 'two nodes and an arbitrator',
   arrange: (cluster) => cluster.addArbitrator().then(() => cluster.shutDown(3)),
-  writes: 'accepted', canLose: 1, alerts: ['node-failed'], fail: killFirst,
+  writes: 'accepted',
+  canLose: 1,
+  alerts: ['node-failed'],
+  fail: killFirst,
 }
 
-const GALERA: readonly Situation<GaleraCluster>[] = [{
-  name: 'read_only on all nodes but one', ...setting([2, 3], 'read_only', '1'),
-  writes: 'accepted', canLose: 0, says: /read_only=ON/, alerts: [],
-}, {
-  name: 'read_only on all nodes', ...setting(NUMBERS, 'read_only', '1'),
-  writes: 'refused', says: /read_only is on/, alerts: ['mariadb.read-only'],
-}, {
-  name: 'one node rejects queries', ...setting([1], 'wsrep_reject_queries', 'ALL', 'NONE'),
-  writes: 'accepted', canLose: 1, says: /wsrep_reject_queries=ALL/, alerts: [],
-}, {
-  name: 'all nodes reject queries', ...setting(NUMBERS, 'wsrep_reject_queries', 'ALL', 'NONE'),
-  writes: 'refused', says: /wsrep_reject_queries is ALL/, alerts: ['mariadb.rejects-queries'],
-}, {
-  name: 'one node is desynced on purpose', ...setting([3], 'wsrep_desync', '1'),
-  writes: 'accepted', canLose: 1, alerts: [],
-}, {
-  name: 'FLUSH TABLES WITH READ LOCK on all nodes', ...holding(NUMBERS, 'FLUSH TABLES WITH READ LOCK'),
-  writes: 'refused', unknownBecause: 'A locked node looks like a donor, which may take writes.', alerts: ['mariadb.donor (pending)'],
-}, {
-  name: 'flow control pauses all writes',
-  async arrange(cluster) {
-    await cluster.setOption(3, 'gcs.fc_limit=2')
-    await cluster.hold(3, 'SET wsrep_on = 0; LOCK TABLES shop.orders WRITE')
-    void cluster.sql(1, 'INSERT INTO shop.orders VALUES ();'.repeat(40)).catch(() => undefined)
+const GALERA: readonly Situation<GaleraCluster>[] = [
+  {
+    name: 'read_only on all nodes but one',
+    ...setting([2, 3], 'read_only', '1'),
+    writes: 'accepted',
+    canLose: 0,
+    says: /read_only=ON/,
+    alerts: [],
   },
-  restore: (cluster) => cluster.release(3).then(() => cluster.setOption(3, 'gcs.fc_limit=16')),
-  writes: 'refused', says: /Flow control/, alerts: ['mariadb.flow-control-stall'],
-}, {
-  name: 'one node has half of the weight',
-  arrange: (cluster) => cluster.setOption(1, 'pc.weight=2'), restore: (cluster) => cluster.setOption(1, 'pc.weight=1'),
-  writes: 'accepted', canLose: 0, alerts: [],
-}, {
-  name: 'three nodes', arrange: () => Promise.resolve(),
-  writes: 'accepted', canLose: 1, alerts: [], fail: killFirst,
-}, {
-  name: 'one node is outside the primary component',
-  arrange: (cluster) => cluster.setOption(3, 'gmcast.isolate=1').then(() => cluster.untilStatus(1, 'wsrep_cluster_size', '2')),
-  writes: 'accepted', canLose: 0, alerts: ['mariadb.non-primary', 'quorum-at-risk'],
-}, {
-  name: 'the majority dies',
-  arrange: (cluster) => killFirst(cluster, 2),
-  writes: 'refused', says: /majority/, alerts: ['mariadb.non-primary', 'node-failed', 'quorum-lost'],
-}, ...(installed('galera-arbitrator-4', 'garbd') ? [WITH_ARBITRATOR] : [])]
+  {
+    name: 'read_only on all nodes',
+    ...setting(NUMBERS, 'read_only', '1'),
+    writes: 'refused',
+    says: /read_only is on/,
+    alerts: ['mariadb.read-only'],
+  },
+  {
+    name: 'one node rejects queries',
+    ...setting([1], 'wsrep_reject_queries', 'ALL', 'NONE'),
+    writes: 'accepted',
+    canLose: 1,
+    says: /wsrep_reject_queries=ALL/,
+    alerts: [],
+  },
+  {
+    name: 'all nodes reject queries',
+    ...setting(NUMBERS, 'wsrep_reject_queries', 'ALL', 'NONE'),
+    writes: 'refused',
+    says: /wsrep_reject_queries is ALL/,
+    alerts: ['mariadb.rejects-queries'],
+  },
+  {
+    name: 'one node is desynced on purpose',
+    ...setting([3], 'wsrep_desync', '1'),
+    writes: 'accepted',
+    canLose: 1,
+    alerts: [],
+  },
+  {
+    name: 'FLUSH TABLES WITH READ LOCK on all nodes',
+    ...holding(NUMBERS, 'FLUSH TABLES WITH READ LOCK'),
+    writes: 'refused',
+    unknownBecause: 'A locked node looks like a donor, which may take writes.',
+    alerts: ['mariadb.donor (pending)'],
+  },
+  {
+    name: 'flow control pauses all writes',
+    async arrange(cluster) {
+      await cluster.setOption(3, 'gcs.fc_limit=2')
+      await cluster.hold(3, 'SET wsrep_on = 0; LOCK TABLES shop.orders WRITE')
+      void cluster.sql(1, 'INSERT INTO shop.orders VALUES ();'.repeat(40)).catch(() => undefined)
+    },
+    restore: (cluster) => cluster.release(3).then(() => cluster.setOption(3, 'gcs.fc_limit=16')),
+    writes: 'refused',
+    says: /Flow control/,
+    alerts: ['mariadb.flow-control-stall'],
+  },
+  {
+    name: 'one node has half of the weight',
+    arrange: (cluster) => cluster.setOption(1, 'pc.weight=2'),
+    restore: (cluster) => cluster.setOption(1, 'pc.weight=1'),
+    writes: 'accepted',
+    canLose: 0,
+    alerts: [],
+  },
+  {
+    name: 'three nodes',
+    arrange: () => Promise.resolve(),
+    writes: 'accepted',
+    canLose: 1,
+    alerts: [],
+    fail: killFirst,
+  },
+  {
+    name: 'one node is outside the primary component',
+    arrange: (cluster) =>
+      cluster.setOption(3, 'gmcast.isolate=1').then(() => cluster.untilStatus(1, 'wsrep_cluster_size', '2')),
+    writes: 'accepted',
+    canLose: 0,
+    alerts: ['mariadb.non-primary', 'quorum-at-risk'],
+  },
+  {
+    name: 'the majority dies',
+    arrange: (cluster) => killFirst(cluster, 2),
+    writes: 'refused',
+    says: /majority/,
+    alerts: ['mariadb.non-primary', 'node-failed', 'quorum-lost'],
+  },
+  ...(installed('galera-arbitrator-4', 'garbd') ? [WITH_ARBITRATOR] : []),
+]
 
 agreement('MariaDB with Galera', {
   isInstalled: hasGalera(),
   start: () => GaleraCluster.start(),
-  tryWrite: async (cluster) => ((await onEach(NUMBERS, (n) => cluster.takesWrite(n))).some(Boolean) ? 'accepted' : 'refused'),
+  tryWrite: async (cluster) =>
+    (await onEach(NUMBERS, (n) => cluster.takesWrite(n))).some(Boolean) ? 'accepted' : 'refused',
   situations: GALERA,
 })

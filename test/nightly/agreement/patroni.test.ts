@@ -20,7 +20,9 @@ async function fail(cluster: PatroniCluster, count: number): Promise<void> {
 
 async function pause(cluster: PatroniCluster): Promise<void> {
   await cluster.call('PATCH', '/config', { pause: true })
-  await until('all to be paused', PATIENCE_MS, () => ['p1', 'p2', 'p3'].every((name) => cluster.stored(`members/${name}`).includes('"pause":true')))
+  await until('all to be paused', PATIENCE_MS, () =>
+    ['p1', 'p2', 'p3'].every((name) => cluster.stored(`members/${name}`).includes('"pause":true')),
+  )
 }
 
 async function makeSynchronous(cluster: PatroniCluster, isStrict: boolean): Promise<void> {
@@ -37,79 +39,150 @@ const STOPPED_FOR_UPGRADE: Row = {
     cluster.signalPatroni(await cluster.leader(), 'SIGTERM')
     await until('the lock to expire', PATIENCE_MS, () => cluster.stored('leader') === '')
   },
-  writes: 'accepted', canLose: 0, says: /^Writes go on\..* Patroni on p\d does not answer, but its PostgreSQL runs\..* paused/,
-  alerts: ['patroni.api-silent', PAUSED], needsHistoryBecause: 'the member has left the store, and with it the address of its PostgreSQL',
+  writes: 'accepted',
+  canLose: 0,
+  says: /^Writes go on\..* Patroni on p\d does not answer, but its PostgreSQL runs\..* paused/,
+  alerts: ['patroni.api-silent', PAUSED],
+  needsHistoryBecause: 'the member has left the store, and with it the address of its PostgreSQL',
 }
 
-const WITHOUT_LOGIN: readonly Row[] = [{
-  name: 'paused', arrange: pause, restore: configure({ pause: null }),
-  writes: 'accepted', canLose: 0, says: /paused/, alerts: [PAUSED],
-}, {
-  name: 'read-only by the dynamic configuration',
-  arrange: configure({ postgresql: { parameters: { default_transaction_read_only: 'on' } } }),
-  restore: async (cluster) => {
-    await cluster.call('PATCH', '/config', { postgresql: { parameters: { default_transaction_read_only: null } } })
-    await until('writes to resume', PATIENCE_MS, () => cluster.takesWrite())
+const WITHOUT_LOGIN: readonly Row[] = [
+  {
+    name: 'paused',
+    arrange: pause,
+    restore: configure({ pause: null }),
+    writes: 'accepted',
+    canLose: 0,
+    says: /paused/,
+    alerts: [PAUSED],
   },
-  writes: 'refused', says: /read-only/, alerts: ['patroni.read-only'],
-}, {
-  name: 'the store is down, with failsafe mode',
-  arrange: async (cluster) => {
-    await cluster.call('PATCH', '/config', { failsafe_mode: true })
-    await until('the key /failsafe', PATIENCE_MS, () => ['p1', 'p2', 'p3'].every((name) => cluster.stored('failsafe').includes(name)))
-    cluster.store.signal('n1', 'SIGSTOP')
+  {
+    name: 'read-only by the dynamic configuration',
+    arrange: configure({ postgresql: { parameters: { default_transaction_read_only: 'on' } } }),
+    restore: async (cluster) => {
+      await cluster.call('PATCH', '/config', { postgresql: { parameters: { default_transaction_read_only: null } } })
+      await until('writes to resume', PATIENCE_MS, () => cluster.takesWrite())
+    },
+    writes: 'refused',
+    says: /read-only/,
+    alerts: ['patroni.read-only'],
   },
-  writes: 'accepted', canLose: 0, alerts: ['patroni.store-unseen'],
-}, {
-  name: 'a standby has the tag nofailover', arrange: async (cluster) => cluster.setTags(await firstStandby(cluster), { nofailover: true }),
-  writes: 'accepted', canLose: 1, fail, says: /nofailover/, alerts: [],
-}, {
-  name: 'a standby is beyond maximum_lag_on_failover',
-  arrange: async (cluster) => {
-    process.kill(Number(await cluster.sql(await firstStandby(cluster), 'select pid from pg_stat_wal_receiver')), 'SIGSTOP')
-    await onLeader(cluster, `select pg_logical_emit_message(true, 'test', repeat('x', 4000000))`)
+  {
+    name: 'the store is down, with failsafe mode',
+    arrange: async (cluster) => {
+      await cluster.call('PATCH', '/config', { failsafe_mode: true })
+      await until('the key /failsafe', PATIENCE_MS, () =>
+        ['p1', 'p2', 'p3'].every((name) => cluster.stored('failsafe').includes(name)),
+      )
+      cluster.store.signal('n1', 'SIGSTOP')
+    },
+    writes: 'accepted',
+    canLose: 0,
+    alerts: ['patroni.store-unseen'],
   },
-  writes: 'accepted', canLose: 1, fail, says: /behind/, alerts: ['patroni.too-far-behind'],
-}, {
-  name: 'strict mode without a standby',
-  arrange: async (cluster) => {
-    await makeSynchronous(cluster, true)
-    for (const name of await cluster.standbys()) await cluster.servers.kill(name)
+  {
+    name: 'a standby has the tag nofailover',
+    arrange: async (cluster) => cluster.setTags(await firstStandby(cluster), { nofailover: true }),
+    writes: 'accepted',
+    canLose: 1,
+    fail,
+    says: /nofailover/,
+    alerts: [],
   },
-  writes: 'refused', alerts: ['node-failed', 'quorum-lost'],
-}, {
-  name: 'the store is down, without failsafe mode', arrange: async (cluster) => cluster.store.signal('n1', 'SIGSTOP'),
-  writes: 'refused', alerts: ['no-leader', 'patroni.store-unseen'],
-}, {
-  name: 'a standby cluster', arrange: configure({ standby_cluster: { restore_command: 'false' } }),
-  writes: 'refused', says: /standby cluster/, alerts: [], passing: ['no-leader'],
-}, STOPPED_FOR_UPGRADE]
+  {
+    name: 'a standby is beyond maximum_lag_on_failover',
+    arrange: async (cluster) => {
+      process.kill(
+        Number(await cluster.sql(await firstStandby(cluster), 'select pid from pg_stat_wal_receiver')),
+        'SIGSTOP',
+      )
+      await onLeader(cluster, `select pg_logical_emit_message(true, 'test', repeat('x', 4000000))`)
+    },
+    writes: 'accepted',
+    canLose: 1,
+    fail,
+    says: /behind/,
+    alerts: ['patroni.too-far-behind'],
+  },
+  {
+    name: 'strict mode without a standby',
+    arrange: async (cluster) => {
+      await makeSynchronous(cluster, true)
+      for (const name of await cluster.standbys()) await cluster.servers.kill(name)
+    },
+    writes: 'refused',
+    alerts: ['node-failed', 'quorum-lost'],
+  },
+  {
+    name: 'the store is down, without failsafe mode',
+    arrange: async (cluster) => cluster.store.signal('n1', 'SIGSTOP'),
+    writes: 'refused',
+    alerts: ['no-leader', 'patroni.store-unseen'],
+  },
+  {
+    name: 'a standby cluster',
+    arrange: configure({ standby_cluster: { restore_command: 'false' } }),
+    writes: 'refused',
+    says: /standby cluster/,
+    alerts: [],
+    passing: ['no-leader'],
+  },
+  STOPPED_FOR_UPGRADE,
+]
 
-const WITH_LOGIN: readonly Row[] = [{
-  name: 'read-only by ALTER SYSTEM',
-  arrange: (cluster) => onLeader(cluster, 'alter system set default_transaction_read_only = on', 'select pg_reload_conf()'),
-  restore: (cluster) => onLeader(cluster, 'alter system reset default_transaction_read_only', 'select pg_reload_conf()'),
-  writes: 'refused', says: /read-only/, alerts: ['postgres.read-only'],
-}, {
-  name: 'synchronous mode', arrange: (cluster) => makeSynchronous(cluster, false),
-  writes: 'accepted', canLose: 1, fail, says: /synchronous/, alerts: [],
-}, {
-  name: 'the database password was changed',
-  arrange: (cluster) => onLeader(cluster, `alter role ${MONITOR.user} password 'other'`,
-    `select pg_terminate_backend(pid) from pg_stat_activity where usename = '${MONITOR.user}'`),
-  writes: 'accepted', canLose: 2, fail, alerts: ['patroni.db-login'],
-}, {
-  name: 'strict mode with standbys that hang',
-  arrange: async (cluster) => {
-    await makeSynchronous(cluster, true)
-    for (const name of await cluster.standbys()) cluster.servers.pause(name)
+const WITH_LOGIN: readonly Row[] = [
+  {
+    name: 'read-only by ALTER SYSTEM',
+    arrange: (cluster) =>
+      onLeader(cluster, 'alter system set default_transaction_read_only = on', 'select pg_reload_conf()'),
+    restore: (cluster) =>
+      onLeader(cluster, 'alter system reset default_transaction_read_only', 'select pg_reload_conf()'),
+    writes: 'refused',
+    says: /read-only/,
+    alerts: ['postgres.read-only'],
   },
-  writes: 'refused', alerts: ['node-failed', 'quorum-lost'],
-}, { ...STOPPED_FOR_UPGRADE, name: 'Patroni is stopped on the primary, whose PostgreSQL is queried' }]
+  {
+    name: 'synchronous mode',
+    arrange: (cluster) => makeSynchronous(cluster, false),
+    writes: 'accepted',
+    canLose: 1,
+    fail,
+    says: /synchronous/,
+    alerts: [],
+  },
+  {
+    name: 'the database password was changed',
+    arrange: (cluster) =>
+      onLeader(
+        cluster,
+        `alter role ${MONITOR.user} password 'other'`,
+        `select pg_terminate_backend(pid) from pg_stat_activity where usename = '${MONITOR.user}'`,
+      ),
+    writes: 'accepted',
+    canLose: 2,
+    fail,
+    alerts: ['patroni.db-login'],
+  },
+  {
+    name: 'strict mode with standbys that hang',
+    arrange: async (cluster) => {
+      await makeSynchronous(cluster, true)
+      for (const name of await cluster.standbys()) cluster.servers.pause(name)
+    },
+    writes: 'refused',
+    alerts: ['node-failed', 'quorum-lost'],
+  },
+  { ...STOPPED_FOR_UPGRADE, name: 'Patroni is stopped on the primary, whose PostgreSQL is queried' },
+]
 
-for (const [engine, hasLogin, situations] of [['Patroni', false, WITHOUT_LOGIN], ['Patroni with a database login', true, WITH_LOGIN]] as const) {
+for (const [engine, hasLogin, situations] of [
+  ['Patroni', false, WITHOUT_LOGIN],
+  ['Patroni with a database login', true, WITH_LOGIN],
+] as const) {
   agreement(engine, {
-    isInstalled: patroniInstalled(), situations, start: () => PatroniCluster.start({ hasLogin }),
+    isInstalled: patroniInstalled(),
+    situations,
+    start: () => PatroniCluster.start({ hasLogin }),
     tryWrite: async (cluster) => ((await cluster.takesWrite()) ? 'accepted' : 'refused'),
   })
 }

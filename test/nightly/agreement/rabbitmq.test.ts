@@ -24,33 +24,61 @@ const evaluate = (cluster: RabbitMq, node: string, code: string) => cluster.tool
 const members = (cluster: RabbitMq, action: 'stop' | 'restart', nodes: readonly string[]) =>
   evaluate(cluster, FIRST, `[ra:${action}_server(quorum_queues, {'%2F_orders', N}) || N <- ['${nodes.join("', '")}']].`)
 
-/** Stops the virtual host as a crash of its message store does. In its first minutes, a node of 4.x would start it again. */
-const stopShop = (cluster: RabbitMq, nodes: readonly string[]) => evaluate(cluster, FIRST, `
+/**
+ * Stops the virtual host as a crash of its message store does. In its first minutes, a node of 4.x would start it
+ * again.
+ */
+const stopShop = (cluster: RabbitMq, nodes: readonly string[]) =>
+  evaluate(
+    cluster,
+    FIRST,
+    `
   rpc:multicall(application, set_env, [rabbit, vhost_process_reconciliation_enabled, false]),
   [rpc:call(N, supervisor, terminate_child, [rabbit_vhost_sup_sup,
-  element(4, hd(rpc:call(N, ets, lookup, [rabbit_vhost_sup_sup, <<"shop">>])))]) || N <- ['${nodes.join("', '")}']].`)
-const startShop = (cluster: RabbitMq, nodes: readonly string[]) => Promise.all(nodes.map((node) => cluster.api('POST', `vhosts/shop/start/${node}`)))
+  element(4, hd(rpc:call(N, ets, lookup, [rabbit_vhost_sup_sup, <<"shop">>])))]) || N <- ['${nodes.join("', '")}']].`,
+  )
+const startShop = (cluster: RabbitMq, nodes: readonly string[]) =>
+  Promise.all(nodes.map((node) => cluster.api('POST', `vhosts/shop/start/${node}`)))
 
 const leaderOfOrders = async (cluster: RabbitMq): Promise<string> =>
   ((await cluster.api('GET', 'queues/%2F/orders?disable_stats=true')) as { leader: string }).leader
 
-const OF_CURRENT: Situation<RabbitMq>[] = [{
-  name: 'two of three members are non-voters', writes: 'accepted', canLose: 0, says: /non_voter/, alerts: ['cannot-take-over'], passing: ['rabbitmq.single-member'],
-  async arrange(cluster) {
-    await declare(cluster, 'young', { 'x-quorum-initial-group-size': 1 })
-    await evaluate(cluster, FIRST, `[rabbit_quorum_queue:add_member(<<"/">>, <<"young">>, N, non_voter, 5000) || N <- ['${SECOND}', '${THIRD}']].`)
+const OF_CURRENT: Situation<RabbitMq>[] = [
+  {
+    name: 'two of three members are non-voters',
+    writes: 'accepted',
+    canLose: 0,
+    says: /non_voter/,
+    alerts: ['cannot-take-over'],
+    passing: ['rabbitmq.single-member'],
+    async arrange(cluster) {
+      await declare(cluster, 'young', { 'x-quorum-initial-group-size': 1 })
+      await evaluate(
+        cluster,
+        FIRST,
+        `[rabbit_quorum_queue:add_member(<<"/">>, <<"young">>, N, non_voter, 5000) || N <- ['${SECOND}', '${THIRD}']].`,
+      )
+    },
+    restore: removeExtra,
   },
-  restore: removeExtra,
-}]
+]
 
-const OF_OLDER: Situation<RabbitMq>[] = [{
-  name: 'a mirrored classic queue', writes: 'accepted', canLose: 1, alerts: [],
-  async arrange(cluster) {
-    await cluster.api('PUT', 'policies/%2F/mirror', { pattern: '^mirrored$', definition: { 'ha-mode': 'exactly', 'ha-params': 2 } })
-    await declare(cluster, 'mirrored', CLASSIC)
+const OF_OLDER: Situation<RabbitMq>[] = [
+  {
+    name: 'a mirrored classic queue',
+    writes: 'accepted',
+    canLose: 1,
+    alerts: [],
+    async arrange(cluster) {
+      await cluster.api('PUT', 'policies/%2F/mirror', {
+        pattern: '^mirrored$',
+        definition: { 'ha-mode': 'exactly', 'ha-params': 2 },
+      })
+      await declare(cluster, 'mirrored', CLASSIC)
+    },
+    restore: removeExtra,
   },
-  restore: removeExtra,
-}]
+]
 
 agreement<RabbitMq>('RabbitMQ', {
   isInstalled: hasRabbitMq(),
@@ -61,71 +89,165 @@ agreement<RabbitMq>('RabbitMQ', {
   /** As an application that knows all nodes. */
   async tryWrite(cluster) {
     const queues = [['/', 'orders'], ['shop', 'payments'], ...[...extra].map((name) => ['/', name] as const)] as const
-    const confirmed = await Promise.all(queues.map(([vhost, name]) => Promise.any(NODES.map(async (node) => {
-      if (!(await cluster.publish(node, vhost, name))) throw new Error('not confirmed')
-    })).then(() => true, () => false)))
+    const confirmed = await Promise.all(
+      queues.map(([vhost, name]) =>
+        Promise.any(
+          NODES.map(async (node) => {
+            if (!(await cluster.publish(node, vhost, name))) throw new Error('not confirmed')
+          }),
+        ).then(
+          () => true,
+          () => false,
+        ),
+      ),
+    )
     return confirmed.every(Boolean) ? 'accepted' : confirmed.some(Boolean) ? 'partial' : 'refused'
   },
-  situations: [{
-    name: 'a memory alarm on one node', writes: 'refused', says: /memory alarm/, alerts: ['rabbitmq.memory-alarm'],
-    arrange: (cluster) => cluster.tool('rabbitmqctl', SECOND, 'set_vm_memory_high_watermark', '0.0001'),
-    restore: (cluster) => cluster.tool('rabbitmqctl', SECOND, 'set_vm_memory_high_watermark', '0.4'),
-  }, {
-    name: 'a disk alarm on one node', writes: 'refused', says: /disk space/, alerts: ['rabbitmq.disk-alarm'],
-    arrange: (cluster) => cluster.tool('rabbitmqctl', THIRD, 'set_disk_free_limit', '1000000GB'),
-    restore: (cluster) => cluster.tool('rabbitmqctl', THIRD, 'set_disk_free_limit', '50MB'),
-  }, {
-    name: 'a classic queue and a stream', writes: 'accepted', canLose: 0, says: /one node only: 1/, alerts: [],
-    arrange: (cluster) => Promise.all([declare(cluster, 'plain', CLASSIC), declare(cluster, 'events', { 'x-queue-type': 'stream' })]), restore: removeExtra,
-  }, {
-    name: 'a quorum queue with one member', writes: 'accepted', canLose: 0, alerts: ['rabbitmq.single-member'],
-    arrange: (cluster) => declare(cluster, 'lonely', { 'x-quorum-initial-group-size': 1 }), restore: removeExtra,
-  }, {
-    name: 'a quorum queue at max-length with reject-publish', writes: 'partial', says: /jobs/, alerts: ['rabbitmq.queue-full'],
-    arrange: (cluster) => declare(cluster, 'jobs', REJECTING), restore: removeExtra,
-  }, {
-    name: 'a classic queue at the max-length-bytes of a policy', writes: 'partial', says: /mail/, alerts: ['rabbitmq.queue-full'],
-    async arrange(cluster) {
-      await cluster.api('PUT', 'policies/%2F/short', { pattern: '^mail$', definition: { 'max-length-bytes': 2, overflow: 'reject-publish' } })
-      await declare(cluster, 'mail', CLASSIC)
+  situations: [
+    {
+      name: 'a memory alarm on one node',
+      writes: 'refused',
+      says: /memory alarm/,
+      alerts: ['rabbitmq.memory-alarm'],
+      arrange: (cluster) => cluster.tool('rabbitmqctl', SECOND, 'set_vm_memory_high_watermark', '0.0001'),
+      restore: (cluster) => cluster.tool('rabbitmqctl', SECOND, 'set_vm_memory_high_watermark', '0.4'),
     },
-    restore: removeExtra,
-  }, ...(IS_CURRENT ? OF_CURRENT : OF_OLDER), {
-    name: 'a virtual host is down on one node', writes: 'accepted', says: /shop/, alerts: ['rabbitmq.vhost-down'],
-    arrange: (cluster) => stopShop(cluster, [FIRST]), restore: (cluster) => startShop(cluster, [FIRST]),
-  }, {
-    name: 'a virtual host is down on every node', writes: 'partial', says: /shop/, alerts: ['rabbitmq.vhost-down'],
-    arrange: (cluster) => stopShop(cluster, NODES), restore: (cluster) => startShop(cluster, NODES),
-  }, {
-    name: 'one member is stopped on a running node', writes: 'accepted', canLose: 0, alerts: ['rabbitmq.member-stopped'],
-    arrange: (cluster) => members(cluster, 'stop', [THIRD]), restore: (cluster) => members(cluster, 'restart', [THIRD]),
-  }, {
-    name: 'two members are stopped on running nodes', writes: 'partial', says: /orders/, alerts: ['rabbitmq.majority-stopped'],
-    arrange: (cluster) => members(cluster, 'stop', [SECOND, THIRD]), restore: (cluster) => members(cluster, 'restart', [SECOND, THIRD]),
-  }, {
-    name: 'a node hangs', writes: 'accepted', canLose: 0, alerts: ['node-failed'],
-    arrange: (cluster) => Promise.resolve(cluster.servers.pause(THIRD)), restore: (cluster) => Promise.resolve(cluster.servers.resume(THIRD)),
-  }, {
-    name: 'the node of a classic queue and of a stream is killed', writes: 'partial', says: /local/, alerts: ['node-failed', 'quorum-lost', 'rabbitmq.queue-down'],
-    async arrange(cluster, { untilSaid }) {
-      await Promise.all([declare(cluster, 'local', CLASSIC, THIRD), declare(cluster, 'log', { 'x-queue-type': 'stream' }, THIRD)])
-      await untilSaid(/one node only: 1/)
-      await cluster.servers.kill(THIRD)
+    {
+      name: 'a disk alarm on one node',
+      writes: 'refused',
+      says: /disk space/,
+      alerts: ['rabbitmq.disk-alarm'],
+      arrange: (cluster) => cluster.tool('rabbitmqctl', THIRD, 'set_disk_free_limit', '1000000GB'),
+      restore: (cluster) => cluster.tool('rabbitmqctl', THIRD, 'set_disk_free_limit', '50MB'),
     },
-    async restore(cluster) {
-      await cluster.restart(THIRD)
-      await until('the queues to be deleted', PATIENCE_MS, () => removeExtra(cluster).then(() => true, () => false))
+    {
+      name: 'a classic queue and a stream',
+      writes: 'accepted',
+      canLose: 0,
+      says: /one node only: 1/,
+      alerts: [],
+      arrange: (cluster) =>
+        Promise.all([declare(cluster, 'plain', CLASSIC), declare(cluster, 'events', { 'x-queue-type': 'stream' })]),
+      restore: removeExtra,
     },
-  }, {
-    name: 'healthy, then the leader is killed', writes: 'accepted', canLose: 1, alerts: [],
-    arrange: () => Promise.resolve(), fail: async (cluster) => cluster.servers.kill(await leaderOfOrders(cluster)),
-  }, {
-    name: 'a node is drained', writes: 'accepted', canLose: 0, says: IS_CURRENT ? /maintenance mode/ : /./, alerts: ['rabbitmq.member-stopped'],
-    needsHistoryBecause: 'the node takes no new connections, so nothing is known of its classic queue',
-    arrange: (cluster) => declare(cluster, 'kept', CLASSIC, THIRD).then(() => cluster.tool('rabbitmq-upgrade', THIRD, 'drain')),
-    restore: (cluster) => cluster.tool('rabbitmq-upgrade', THIRD, 'revive').then(() => removeExtra(cluster)),
-  }, {
-    name: 'two of three nodes are killed', writes: 'refused', alerts: ['node-failed', 'quorum-lost'],
-    arrange: (cluster) => Promise.all([cluster.servers.kill(SECOND), cluster.servers.kill(THIRD)]),
-  }],
+    {
+      name: 'a quorum queue with one member',
+      writes: 'accepted',
+      canLose: 0,
+      alerts: ['rabbitmq.single-member'],
+      arrange: (cluster) => declare(cluster, 'lonely', { 'x-quorum-initial-group-size': 1 }),
+      restore: removeExtra,
+    },
+    {
+      name: 'a quorum queue at max-length with reject-publish',
+      writes: 'partial',
+      says: /jobs/,
+      alerts: ['rabbitmq.queue-full'],
+      arrange: (cluster) => declare(cluster, 'jobs', REJECTING),
+      restore: removeExtra,
+    },
+    {
+      name: 'a classic queue at the max-length-bytes of a policy',
+      writes: 'partial',
+      says: /mail/,
+      alerts: ['rabbitmq.queue-full'],
+      async arrange(cluster) {
+        await cluster.api('PUT', 'policies/%2F/short', {
+          pattern: '^mail$',
+          definition: { 'max-length-bytes': 2, overflow: 'reject-publish' },
+        })
+        await declare(cluster, 'mail', CLASSIC)
+      },
+      restore: removeExtra,
+    },
+    ...(IS_CURRENT ? OF_CURRENT : OF_OLDER),
+    {
+      name: 'a virtual host is down on one node',
+      writes: 'accepted',
+      says: /shop/,
+      alerts: ['rabbitmq.vhost-down'],
+      arrange: (cluster) => stopShop(cluster, [FIRST]),
+      restore: (cluster) => startShop(cluster, [FIRST]),
+    },
+    {
+      name: 'a virtual host is down on every node',
+      writes: 'partial',
+      says: /shop/,
+      alerts: ['rabbitmq.vhost-down'],
+      arrange: (cluster) => stopShop(cluster, NODES),
+      restore: (cluster) => startShop(cluster, NODES),
+    },
+    {
+      name: 'one member is stopped on a running node',
+      writes: 'accepted',
+      canLose: 0,
+      alerts: ['rabbitmq.member-stopped'],
+      arrange: (cluster) => members(cluster, 'stop', [THIRD]),
+      restore: (cluster) => members(cluster, 'restart', [THIRD]),
+    },
+    {
+      name: 'two members are stopped on running nodes',
+      writes: 'partial',
+      says: /orders/,
+      alerts: ['rabbitmq.majority-stopped'],
+      arrange: (cluster) => members(cluster, 'stop', [SECOND, THIRD]),
+      restore: (cluster) => members(cluster, 'restart', [SECOND, THIRD]),
+    },
+    {
+      name: 'a node hangs',
+      writes: 'accepted',
+      canLose: 0,
+      alerts: ['node-failed'],
+      arrange: (cluster) => Promise.resolve(cluster.servers.pause(THIRD)),
+      restore: (cluster) => Promise.resolve(cluster.servers.resume(THIRD)),
+    },
+    {
+      name: 'the node of a classic queue and of a stream is killed',
+      writes: 'partial',
+      says: /local/,
+      alerts: ['node-failed', 'quorum-lost', 'rabbitmq.queue-down'],
+      async arrange(cluster, { untilSaid }) {
+        await Promise.all([
+          declare(cluster, 'local', CLASSIC, THIRD),
+          declare(cluster, 'log', { 'x-queue-type': 'stream' }, THIRD),
+        ])
+        await untilSaid(/one node only: 1/)
+        await cluster.servers.kill(THIRD)
+      },
+      async restore(cluster) {
+        await cluster.restart(THIRD)
+        await until('the queues to be deleted', PATIENCE_MS, () =>
+          removeExtra(cluster).then(
+            () => true,
+            () => false,
+          ),
+        )
+      },
+    },
+    {
+      name: 'healthy, then the leader is killed',
+      writes: 'accepted',
+      canLose: 1,
+      alerts: [],
+      arrange: () => Promise.resolve(),
+      fail: async (cluster) => cluster.servers.kill(await leaderOfOrders(cluster)),
+    },
+    {
+      name: 'a node is drained',
+      writes: 'accepted',
+      canLose: 0,
+      says: IS_CURRENT ? /maintenance mode/ : /./,
+      alerts: ['rabbitmq.member-stopped'],
+      needsHistoryBecause: 'the node takes no new connections, so nothing is known of its classic queue',
+      arrange: (cluster) =>
+        declare(cluster, 'kept', CLASSIC, THIRD).then(() => cluster.tool('rabbitmq-upgrade', THIRD, 'drain')),
+      restore: (cluster) => cluster.tool('rabbitmq-upgrade', THIRD, 'revive').then(() => removeExtra(cluster)),
+    },
+    {
+      name: 'two of three nodes are killed',
+      writes: 'refused',
+      alerts: ['node-failed', 'quorum-lost'],
+      arrange: (cluster) => Promise.all([cluster.servers.kill(SECOND), cluster.servers.kill(THIRD)]),
+    },
+  ],
 })

@@ -3,7 +3,15 @@ import { rmSync } from 'node:fs'
 import type { Target } from '../../../src/contract/engines'
 import { RedisCluster } from '../../integration/engines/support/redis-cluster'
 import { RedisSentinel } from '../../integration/engines/support/redis-sentinel'
-import { freeNames, LENIENT_MS, MONITOR, portOf, redisInstalled, RedisServers, targetAt } from '../../integration/engines/support/redis-servers'
+import {
+  freeNames,
+  LENIENT_MS,
+  MONITOR,
+  portOf,
+  redisInstalled,
+  RedisServers,
+  targetAt,
+} from '../../integration/engines/support/redis-servers'
 import { programsOf } from '../../integration/engines/support/versions'
 import { agreement, type Outcome, type Situation } from './table'
 
@@ -28,8 +36,12 @@ const VALKEY = programsOf('valkey-server')
 const nothing = async (): Promise<void> => undefined
 const at = ({ data }: Servers, index: number): string => data[index] ?? ''
 const onPrimary = (redis: Servers, ...command: readonly string[]) => redis.cli(at(redis, 0), ...command)
-const configure = (...settings: readonly string[]) => (redis: Servers) => onPrimary(redis, 'config', 'set', ...settings)
-const outcomeOf = (taken: readonly boolean[]): Outcome => (taken.every(Boolean) ? 'accepted' : taken.some(Boolean) ? 'partial' : 'refused')
+const configure =
+  (...settings: readonly string[]) =>
+  (redis: Servers) =>
+    onPrimary(redis, 'config', 'set', ...settings)
+const outcomeOf = (taken: readonly boolean[]): Outcome =>
+  taken.every(Boolean) ? 'accepted' : taken.some(Boolean) ? 'partial' : 'refused'
 
 /** A folder stands where the snapshot belongs. */
 async function breakSnapshots(redis: Servers, ...settings: readonly string[]): Promise<void> {
@@ -40,12 +52,19 @@ async function breakSnapshots(redis: Servers, ...settings: readonly string[]): P
 }
 
 const FULL: Situation<Servers> = {
-  name: 'the primary is full, with noeviction', arrange: configure('maxmemory', '512kb'), restore: configure('maxmemory', '0'),
-  writes: 'refused', says: /^Writes have stopped.*has reached maxmemory/, alerts: ['redis.out-of-memory'],
+  name: 'the primary is full, with noeviction',
+  arrange: configure('maxmemory', '512kb'),
+  restore: configure('maxmemory', '0'),
+  writes: 'refused',
+  says: /^Writes have stopped.*has reached maxmemory/,
+  alerts: ['redis.out-of-memory'],
 }
 const MISCONF: Situation<Servers> = {
-  name: 'a snapshot fails', arrange: (redis) => breakSnapshots(redis),
-  writes: 'refused', says: /^Writes have stopped.*cannot save/, alerts: ['redis.not-saved'],
+  name: 'a snapshot fails',
+  arrange: (redis) => breakSnapshots(redis),
+  writes: 'refused',
+  says: /^Writes have stopped.*cannot save/,
+  alerts: ['redis.not-saved'],
 }
 const BUSY: Situation<Servers> = {
   name: 'a script does not end',
@@ -54,10 +73,14 @@ const BUSY: Situation<Servers> = {
     redis.send(at(redis, 0), 'eval', 'while true do end', '0')
   },
   restore: (redis) => onPrimary(redis, 'script', 'kill'),
-  writes: 'refused', says: /^Writes have stopped.*BUSY/, alerts: ['redis.busy'],
+  writes: 'refused',
+  says: /^Writes have stopped.*BUSY/,
+  alerts: ['redis.busy'],
 }
 const PAUSE = {
-  name: 'CLIENT PAUSE WRITE', writes: 'refused', restore: (redis: Servers) => onPrimary(redis, 'client', 'unpause'),
+  name: 'CLIENT PAUSE WRITE',
+  writes: 'refused',
+  restore: (redis: Servers) => onPrimary(redis, 'client', 'unpause'),
   async arrange(redis: Servers) {
     await onPrimary(redis, 'client', 'pause', String(LENIENT_MS), 'write')
     redis.send(at(redis, 0), 'set', 'waiting', 'x')
@@ -71,100 +94,172 @@ async function promoteByHand(redis: Replication, count: number): Promise<void> {
   for (const name of others) await redis.cli(name, 'replicaof', '127.0.0.1', portOf(successor))
 }
 
-const ofReplication = { tryWrite: async (redis: Replication) => outcomeOf([(await Promise.all(redis.data.map((name) => redis.takesWrite(name)))).includes(true)]) }
+const ofReplication = {
+  tryWrite: async (redis: Replication) =>
+    outcomeOf([(await Promise.all(redis.data.map((name) => redis.takesWrite(name)))).includes(true)]),
+}
 
 agreement<Replication>('Redis replication', {
-  isInstalled: redisInstalled(), start: () => Replication.start(), ...ofReplication,
-  situations: [FULL, {
-    ...FULL, name: 'the primary is full, with volatile-lru and no key that expires',
-    arrange: configure('maxmemory', '512kb', 'maxmemory-policy', 'volatile-lru'), restore: configure('maxmemory', '0', 'maxmemory-policy', 'noeviction'),
-  }, {
-    name: 'a cache is at maxmemory, and evicts',
-    async arrange(redis) {
-      await configure('maxmemory', '8mb', 'maxmemory-policy', 'allkeys-lru')(redis)
-      for (let key = 0; key < 40; key += 1) await onPrimary(redis, 'setrange', `cached:${key}`, '250000', 'x')
-      await redis.untilAll([at(redis, 0)], /evicted_keys:[1-9]/, 'info')
+  isInstalled: redisInstalled(),
+  start: () => Replication.start(),
+  ...ofReplication,
+  situations: [
+    FULL,
+    {
+      ...FULL,
+      name: 'the primary is full, with volatile-lru and no key that expires',
+      arrange: configure('maxmemory', '512kb', 'maxmemory-policy', 'volatile-lru'),
+      restore: configure('maxmemory', '0', 'maxmemory-policy', 'noeviction'),
     },
-    restore: configure('maxmemory', '0', 'maxmemory-policy', 'noeviction'), writes: 'accepted', canLose: 2, alerts: [],
-  }, {
-    name: 'a replica is full', arrange: (redis) => redis.cli(at(redis, 1), 'config', 'set', 'maxmemory', '512kb'),
-    restore: (redis) => redis.cli(at(redis, 1), 'config', 'set', 'maxmemory', '0'), writes: 'accepted', canLose: 1, alerts: ['redis.maxmemory (pending)'],
-  }, BUSY, {
-    ...PAUSE, unknownBecause: 'Redis does not report a pause', alerts: ['redis.writes-stalled'],
-  }, {
-    name: 'a replica is writable', arrange: (redis) => redis.cli(at(redis, 2), 'config', 'set', 'replica-read-only', 'no'),
-    writes: 'accepted', canLose: 2, says: /is a writable replica/, alerts: [], fail: promoteByHand,
-  }, MISCONF, {
-    name: 'a snapshot fails, and stop-writes-on-bgsave-error is off', arrange: (redis) => breakSnapshots(redis, 'stop-writes-on-bgsave-error', 'no'),
-    writes: 'accepted', alerts: ['redis.not-saved'],
-  }, {
-    ...MISCONF, name: 'a snapshot fails, and the user may not PING',
-    async arrange(redis, watched) {
-      await onPrimary(redis, 'acl', 'setuser', MONITOR.user, '-ping')
-      await breakSnapshots(redis)
-      await watched.untilFiring('redis.not-saved')
+    {
+      name: 'a cache is at maxmemory, and evicts',
+      async arrange(redis) {
+        await configure('maxmemory', '8mb', 'maxmemory-policy', 'allkeys-lru')(redis)
+        for (let key = 0; key < 40; key += 1) await onPrimary(redis, 'setrange', `cached:${key}`, '250000', 'x')
+        await redis.untilAll([at(redis, 0)], /evicted_keys:[1-9]/, 'info')
+      },
+      restore: configure('maxmemory', '0', 'maxmemory-policy', 'noeviction'),
+      writes: 'accepted',
+      canLose: 2,
+      alerts: [],
     },
-    needsHistoryBecause: 'only a rising count of errors shows the refusal', alerts: ['redis.not-saved', 'redis.right-missing'],
-  }, {
-    ...MISCONF, name: 'the AOF cannot be written',
-    async arrange(redis) {
-      await configure('appendonly', 'yes')(redis)
-      await redis.untilAll([at(redis, 0)], /aof_rewrite_in_progress:0[^]*aof_base_size:[1-9]/, 'info')
-      await redis.run(['prlimit', '--pid', await redis.field(at(redis, 0), 'process_id'), '--fsize=1'])
+    {
+      name: 'a replica is full',
+      arrange: (redis) => redis.cli(at(redis, 1), 'config', 'set', 'maxmemory', '512kb'),
+      restore: (redis) => redis.cli(at(redis, 1), 'config', 'set', 'maxmemory', '0'),
+      writes: 'accepted',
+      canLose: 1,
+      alerts: ['redis.maxmemory (pending)'],
     },
-  }, {
-    name: 'min-replicas-to-write asks for more replicas than there are',
-    async arrange(redis) {
-      await onPrimary(redis, 'acl', 'setuser', MONITOR.user, '+config|get')
-      await configure('min-replicas-to-write', '3')(redis)
+    BUSY,
+    { ...PAUSE, unknownBecause: 'Redis does not report a pause', alerts: ['redis.writes-stalled'] },
+    {
+      name: 'a replica is writable',
+      arrange: (redis) => redis.cli(at(redis, 2), 'config', 'set', 'replica-read-only', 'no'),
+      writes: 'accepted',
+      canLose: 2,
+      says: /is a writable replica/,
+      alerts: [],
+      fail: promoteByHand,
     },
-    restore: configure('min-replicas-to-write', '0'), writes: 'refused', alerts: ['quorum-lost'],
-  }, {
-    name: 'min-replicas-to-write takes one of two replicas',
-    async arrange(redis) {
-      for (const name of redis.data) await redis.cli(name, 'acl', 'setuser', MONITOR.user, '+config|get')
-      for (const name of redis.data) await redis.cli(name, 'config', 'set', 'min-replicas-to-write', '1')
+    MISCONF,
+    {
+      name: 'a snapshot fails, and stop-writes-on-bgsave-error is off',
+      arrange: (redis) => breakSnapshots(redis, 'stop-writes-on-bgsave-error', 'no'),
+      writes: 'accepted',
+      alerts: ['redis.not-saved'],
     },
-    writes: 'accepted', canLose: 1, alerts: [], fail: promoteByHand,
-  }, {
-    name: 'FAILOVER waits for a replica that hangs',
-    async arrange(redis) {
-      redis.pause(at(redis, 1))
-      await redis.takesWrite(at(redis, 0))
-      await onPrimary(redis, 'failover', 'to', '127.0.0.1', portOf(at(redis, 1)))
+    {
+      ...MISCONF,
+      name: 'a snapshot fails, and the user may not PING',
+      async arrange(redis, watched) {
+        await onPrimary(redis, 'acl', 'setuser', MONITOR.user, '-ping')
+        await breakSnapshots(redis)
+        await watched.untilFiring('redis.not-saved')
+      },
+      needsHistoryBecause: 'only a rising count of errors shows the refusal',
+      alerts: ['redis.not-saved', 'redis.right-missing'],
     },
-    writes: 'refused', says: /has paused writes \(FAILOVER\)/, alerts: ['node-failed', 'redis.paused'],
-  }, {
-    name: 'the primary loads its data',
-    async arrange(redis) {
-      await configure('rdbcompression', 'no', 'key-load-delay', '50000', 'loading-process-events-interval-bytes', '1024')(redis)
-      await onPrimary(redis, 'debug', 'populate', '3000', 'key', '1024')
-      redis.send(at(redis, 0), 'debug', 'reload')
+    {
+      ...MISCONF,
+      name: 'the AOF cannot be written',
+      async arrange(redis) {
+        await configure('appendonly', 'yes')(redis)
+        await redis.untilAll([at(redis, 0)], /aof_rewrite_in_progress:0[^]*aof_base_size:[1-9]/, 'info')
+        await redis.run(['prlimit', '--pid', await redis.field(at(redis, 0), 'process_id'), '--fsize=1'])
+      },
     },
-    writes: 'refused', says: /LOADING/, alerts: ['redis.primary-loading'],
-  }, {
-    name: 'the primary has reached maxclients', arrange: configure('maxclients', '3'),
-    writes: 'refused', unknownBecause: 'clients that are connected still write', alerts: ['redis.maxclients'],
-  }, {
-    name: 'a replica waits for its first sync',
-    async arrange(redis) {
-      await configure('repl-diskless-sync-delay', '600')(redis)
-      await redis.kill(at(redis, 1))
-      rmSync(redis.folder(portOf(at(redis, 1))), { recursive: true })
-      redis.folder(portOf(at(redis, 1)))
-      redis.restart(at(redis, 1))
+    {
+      name: 'min-replicas-to-write asks for more replicas than there are',
+      async arrange(redis) {
+        await onPrimary(redis, 'acl', 'setuser', MONITOR.user, '+config|get')
+        await configure('min-replicas-to-write', '3')(redis)
+      },
+      restore: configure('min-replicas-to-write', '0'),
+      writes: 'refused',
+      alerts: ['quorum-lost'],
     },
-    writes: 'accepted', canLose: 1, alerts: ['standby-astray'], passing: ['node-failed'],
-  }],
+    {
+      name: 'min-replicas-to-write takes one of two replicas',
+      async arrange(redis) {
+        for (const name of redis.data) await redis.cli(name, 'acl', 'setuser', MONITOR.user, '+config|get')
+        for (const name of redis.data) await redis.cli(name, 'config', 'set', 'min-replicas-to-write', '1')
+      },
+      writes: 'accepted',
+      canLose: 1,
+      alerts: [],
+      fail: promoteByHand,
+    },
+    {
+      name: 'FAILOVER waits for a replica that hangs',
+      async arrange(redis) {
+        redis.pause(at(redis, 1))
+        await redis.takesWrite(at(redis, 0))
+        await onPrimary(redis, 'failover', 'to', '127.0.0.1', portOf(at(redis, 1)))
+      },
+      writes: 'refused',
+      says: /has paused writes \(FAILOVER\)/,
+      alerts: ['node-failed', 'redis.paused'],
+    },
+    {
+      name: 'the primary loads its data',
+      async arrange(redis) {
+        await configure(
+          'rdbcompression',
+          'no',
+          'key-load-delay',
+          '50000',
+          'loading-process-events-interval-bytes',
+          '1024',
+        )(redis)
+        await onPrimary(redis, 'debug', 'populate', '3000', 'key', '1024')
+        redis.send(at(redis, 0), 'debug', 'reload')
+      },
+      writes: 'refused',
+      says: /LOADING/,
+      alerts: ['redis.primary-loading'],
+    },
+    {
+      name: 'the primary has reached maxclients',
+      arrange: configure('maxclients', '3'),
+      writes: 'refused',
+      unknownBecause: 'clients that are connected still write',
+      alerts: ['redis.maxclients'],
+    },
+    {
+      name: 'a replica waits for its first sync',
+      async arrange(redis) {
+        await configure('repl-diskless-sync-delay', '600')(redis)
+        await redis.kill(at(redis, 1))
+        rmSync(redis.folder(portOf(at(redis, 1))), { recursive: true })
+        redis.folder(portOf(at(redis, 1)))
+        redis.restart(at(redis, 1))
+      },
+      writes: 'accepted',
+      canLose: 1,
+      alerts: ['standby-astray'],
+      passing: ['node-failed'],
+    },
+  ],
 })
 
-const ofSentinel = { tryWrite: async (redis: RedisSentinel) => outcomeOf([await redis.takesWrite(await redis.primary())]) }
-const priority = (value: string, ...indexes: readonly number[]) => (redis: Servers) =>
-  Promise.all(indexes.map((index) => redis.cli(at(redis, index), 'config', 'set', 'replica-priority', value)))
-const onSentinels = (...command: readonly string[]) => (redis: RedisSentinel) =>
-  Promise.all(redis.sentinels.map((name) => redis.cli(name, 'sentinel', ...command)))
+const ofSentinel = {
+  tryWrite: async (redis: RedisSentinel) => outcomeOf([await redis.takesWrite(await redis.primary())]),
+}
+const priority =
+  (value: string, ...indexes: readonly number[]) =>
+  (redis: Servers) =>
+    Promise.all(indexes.map((index) => redis.cli(at(redis, index), 'config', 'set', 'replica-priority', value)))
+const onSentinels =
+  (...command: readonly string[]) =>
+  (redis: RedisSentinel) =>
+    Promise.all(redis.sentinels.map((name) => redis.cli(name, 'sentinel', ...command)))
 const WATCHED: Situation<RedisSentinel> = {
-  name: 'two replicas and three sentinels', arrange: nothing, writes: 'accepted', canLose: 2, alerts: [],
+  name: 'two replicas and three sentinels',
+  arrange: nothing,
+  writes: 'accepted',
+  canLose: 2,
+  alerts: [],
   async fail(redis, count) {
     if (count > 1) await redis.kill(at(redis, 1))
     await redis.breakOne()
@@ -172,60 +267,107 @@ const WATCHED: Situation<RedisSentinel> = {
 }
 
 agreement<RedisSentinel>('Redis Sentinel', {
-  isInstalled: redisInstalled(), start: () => RedisSentinel.start(), ...ofSentinel,
-  situations: [FULL, {
-    name: 'both replicas have priority 0', arrange: priority('0', 1, 2), restore: priority('100', 1, 2),
-    writes: 'accepted', canLose: 0, says: /replica-priority 0/, alerts: [],
-  }, {
-    name: 'the quorum is larger than the number of sentinels', arrange: onSentinels('set', 'shop', 'quorum', '4'), restore: onSentinels('set', 'shop', 'quorum', '2'),
-    writes: 'accepted', canLose: 0, says: /No failover is possible/, alerts: ['quorum-lost', 'redis.sentinel-no-quorum'],
-  }, WATCHED, {
-    ...WATCHED, name: 'one replica has priority 0', arrange: priority('0', 1), canLose: 1, says: /replica-priority 0/,
-  }, {
-    name: 'the only replica with a priority follows the other',
-    async arrange(redis) {
-      await priority('0', 1)(redis)
-      // Sentinels would move it back while they know it.
-      await redis.cli(at(redis, 2), 'replicaof', '127.0.0.1', portOf(at(redis, 1)))
-      await redis.untilAll([at(redis, 0)], /connected_slaves:1/, 'info')
-      await onSentinels('reset', 'shop')(redis)
+  isInstalled: redisInstalled(),
+  start: () => RedisSentinel.start(),
+  ...ofSentinel,
+  situations: [
+    FULL,
+    {
+      name: 'both replicas have priority 0',
+      arrange: priority('0', 1, 2),
+      restore: priority('100', 1, 2),
+      writes: 'accepted',
+      canLose: 0,
+      says: /replica-priority 0/,
+      alerts: [],
     },
-    writes: 'accepted', canLose: 0, says: /replicaof/, alerts: [], passing: ['standby-astray'],
-  }, {
-    name: 'all sentinels are in TILT mode', arrange: onSentinels('debug', 'tilt-trigger', '1'),
-    writes: 'accepted', canLose: 0, alerts: ['redis.sentinel-tilt', 'no-leader'],
-  }, {
-    name: 'the replicas refuse the pings of the sentinels',
-    async arrange(redis) {
-      for (const name of redis.data.slice(1)) await redis.cli(name, 'acl', 'setuser', 'default', '-ping')
-      await redis.noticeFailuresAfter(3_000)
+    {
+      name: 'the quorum is larger than the number of sentinels',
+      arrange: onSentinels('set', 'shop', 'quorum', '4'),
+      restore: onSentinels('set', 'shop', 'quorum', '2'),
+      writes: 'accepted',
+      canLose: 0,
+      says: /No failover is possible/,
+      alerts: ['quorum-lost', 'redis.sentinel-no-quorum'],
     },
-    writes: 'accepted', canLose: 0, alerts: ['redis.seen-as-down'],
-  }, {
-    name: 'a primary that cannot save is replaced, and stays a primary',
-    async arrange(redis) {
-      await breakSnapshots(redis)
-      await redis.noticeFailuresAfter(1_500)
+    WATCHED,
+    {
+      ...WATCHED,
+      name: 'one replica has priority 0',
+      arrange: priority('0', 1),
+      canLose: 1,
+      says: /replica-priority 0/,
     },
-    writes: 'accepted', says: /^Writes go on(?!.*[Ss]plit)/, alerts: ['redis.not-saved', 'redis.seen-as-down', 'standby-astray'],
-  }],
+    {
+      name: 'the only replica with a priority follows the other',
+      async arrange(redis) {
+        await priority('0', 1)(redis)
+        // Sentinels would move it back while they know it.
+        await redis.cli(at(redis, 2), 'replicaof', '127.0.0.1', portOf(at(redis, 1)))
+        await redis.untilAll([at(redis, 0)], /connected_slaves:1/, 'info')
+        await onSentinels('reset', 'shop')(redis)
+      },
+      writes: 'accepted',
+      canLose: 0,
+      says: /replicaof/,
+      alerts: [],
+      passing: ['standby-astray'],
+    },
+    {
+      name: 'all sentinels are in TILT mode',
+      arrange: onSentinels('debug', 'tilt-trigger', '1'),
+      writes: 'accepted',
+      canLose: 0,
+      alerts: ['redis.sentinel-tilt', 'no-leader'],
+    },
+    {
+      name: 'the replicas refuse the pings of the sentinels',
+      async arrange(redis) {
+        for (const name of redis.data.slice(1)) await redis.cli(name, 'acl', 'setuser', 'default', '-ping')
+        await redis.noticeFailuresAfter(3_000)
+      },
+      writes: 'accepted',
+      canLose: 0,
+      alerts: ['redis.seen-as-down'],
+    },
+    {
+      name: 'a primary that cannot save is replaced, and stays a primary',
+      async arrange(redis) {
+        await breakSnapshots(redis)
+        await redis.noticeFailuresAfter(1_500)
+      },
+      writes: 'accepted',
+      says: /^Writes go on(?!.*[Ss]plit)/,
+      alerts: ['redis.not-saved', 'redis.seen-as-down', 'standby-astray'],
+    },
+  ],
 })
 
 /** One key of each shard. */
 const KEYS = ['b', 'c', 'a']
 const ofCluster = {
   async tryWrite(redis: RedisCluster) {
-    const isTaken = async (key: string) => (await Promise.all(redis.names.map((name) => redis.takesWrite(name, key)))).includes(true)
+    const isTaken = async (key: string) =>
+      (await Promise.all(redis.names.map((name) => redis.takesWrite(name, key)))).includes(true)
     return outcomeOf(await Promise.all(KEYS.map(isTaken)))
   },
 }
 const first = ({ primaries }: RedisCluster): string => primaries[0] ?? ''
 const SHARDED: Situation<RedisCluster> = {
-  name: 'three shards with a replica each', arrange: nothing, writes: 'accepted', canLose: 1, alerts: [], fail: (redis) => redis.breakOne(),
+  name: 'three shards with a replica each',
+  arrange: nothing,
+  writes: 'accepted',
+  canLose: 1,
+  alerts: [],
+  fail: (redis) => redis.breakOne(),
 }
 const FULL_SHARD: Situation<RedisCluster> = {
-  name: 'one shard is full', arrange: (redis) => redis.cli(first(redis), 'config', 'set', 'maxmemory', '512kb'),
-  restore: (redis) => redis.cli(first(redis), 'config', 'set', 'maxmemory', '0'), writes: 'partial', says: /maxmemory/, alerts: ['redis.out-of-memory'],
+  name: 'one shard is full',
+  arrange: (redis) => redis.cli(first(redis), 'config', 'set', 'maxmemory', '512kb'),
+  restore: (redis) => redis.cli(first(redis), 'config', 'set', 'maxmemory', '0'),
+  writes: 'partial',
+  says: /maxmemory/,
+  alerts: ['redis.out-of-memory'],
 }
 
 /** The slot of the first key loses its primary. */
@@ -245,47 +387,111 @@ const loseShard = (coverage: string) => async (redis: RedisCluster) => {
 const SHARD_LOST = ['node-failed', 'quorum-lost', 'redis.slots-failed (pending)']
 
 agreement<RedisCluster>('Redis Cluster', {
-  isInstalled: redisInstalled(), start: () => RedisCluster.start(), ...ofCluster,
-  situations: [FULL_SHARD, {
-    name: 'a slot has no primary, and full coverage is not required', arrange: uncover('no'), restore: cover, writes: 'partial', alerts: ['redis.slots-uncovered'],
-  }, {
-    name: 'a slot has no primary, and full coverage is required', arrange: uncover('yes'), restore: cover,
-    writes: 'refused', alerts: ['redis.cluster-down', 'redis.slots-uncovered'],
-  }, {
-    name: 'a replica may not fail over', arrange: (redis) => redis.cli(redis.replicas[0] ?? '', 'config', 'set', 'cluster-replica-no-failover', 'yes'),
-    restore: (redis) => redis.configure('cluster-replica-no-failover', 'no'), writes: 'accepted', canLose: 0, says: /cluster-replica-no-failover/, alerts: [],
-  }, {
-    ...SHARDED, name: 'a replica is wiped, and joins again at its address',
-    async arrange(redis) {
-      const [replica = ''] = redis.replicas
-      const [, bus = ''] = (await redis.cli(first(redis), 'config', 'get', 'cluster-port')).split('\n')
-      await redis.kill(replica)
-      rmSync(redis.folder(portOf(replica)), { recursive: true })
-      redis.folder(portOf(replica))
-      redis.restart(replica)
-      await redis.untilAll([replica], /OK/, 'config', 'set', 'cluster-replica-no-failover', 'no', 'cluster-node-timeout', String(LENIENT_MS))
-      await redis.cli(replica, 'cluster', 'meet', '127.0.0.1', portOf(first(redis)), bus)
-      await redis.untilAll([replica], /OK/, 'cluster', 'replicate', await redis.idOf(first(redis)))
+  isInstalled: redisInstalled(),
+  start: () => RedisCluster.start(),
+  ...ofCluster,
+  situations: [
+    FULL_SHARD,
+    {
+      name: 'a slot has no primary, and full coverage is not required',
+      arrange: uncover('no'),
+      restore: cover,
+      writes: 'partial',
+      alerts: ['redis.slots-uncovered'],
     },
-    says: /^Writes go on\. Each of 3 shards can lose 1\.$/, alerts: ['redis.stale-node'], passing: ['node-failed', 'quorum-at-risk'],
-  }, {
-    name: 'two primaries are no majority without each other',
-    async arrange(redis) {
-      const [, second = '', third = ''] = redis.primaries
-      const move = ['--cluster-from', await redis.idOf(third), '--cluster-to', await redis.idOf(second), '--cluster-slots', '5461', '--cluster-yes']
-      await redis.cli(second, '--cluster', 'reshard', second, ...move)
+    {
+      name: 'a slot has no primary, and full coverage is required',
+      arrange: uncover('yes'),
+      restore: cover,
+      writes: 'refused',
+      alerts: ['redis.cluster-down', 'redis.slots-uncovered'],
     },
-    writes: 'accepted', canLose: 0, says: /majority of the 2 primaries/, alerts: [],
-  }, {
-    name: 'a shard is lost, and full coverage is not required', arrange: loseShard('no'), writes: 'partial', alerts: SHARD_LOST,
-  }, {
-    name: 'a shard is lost, and full coverage is required', arrange: loseShard('yes'), writes: 'refused', alerts: [...SHARD_LOST, 'redis.cluster-down'],
-  }],
+    {
+      name: 'a replica may not fail over',
+      arrange: (redis) => redis.cli(redis.replicas[0] ?? '', 'config', 'set', 'cluster-replica-no-failover', 'yes'),
+      restore: (redis) => redis.configure('cluster-replica-no-failover', 'no'),
+      writes: 'accepted',
+      canLose: 0,
+      says: /cluster-replica-no-failover/,
+      alerts: [],
+    },
+    {
+      ...SHARDED,
+      name: 'a replica is wiped, and joins again at its address',
+      async arrange(redis) {
+        const [replica = ''] = redis.replicas
+        const [, bus = ''] = (await redis.cli(first(redis), 'config', 'get', 'cluster-port')).split('\n')
+        await redis.kill(replica)
+        rmSync(redis.folder(portOf(replica)), { recursive: true })
+        redis.folder(portOf(replica))
+        redis.restart(replica)
+        await redis.untilAll(
+          [replica],
+          /OK/,
+          'config',
+          'set',
+          'cluster-replica-no-failover',
+          'no',
+          'cluster-node-timeout',
+          String(LENIENT_MS),
+        )
+        await redis.cli(replica, 'cluster', 'meet', '127.0.0.1', portOf(first(redis)), bus)
+        await redis.untilAll([replica], /OK/, 'cluster', 'replicate', await redis.idOf(first(redis)))
+      },
+      says: /^Writes go on\. Each of 3 shards can lose 1\.$/,
+      alerts: ['redis.stale-node'],
+      passing: ['node-failed', 'quorum-at-risk'],
+    },
+    {
+      name: 'two primaries are no majority without each other',
+      async arrange(redis) {
+        const [, second = '', third = ''] = redis.primaries
+        const move = [
+          '--cluster-from',
+          await redis.idOf(third),
+          '--cluster-to',
+          await redis.idOf(second),
+          '--cluster-slots',
+          '5461',
+          '--cluster-yes',
+        ]
+        await redis.cli(second, '--cluster', 'reshard', second, ...move)
+      },
+      writes: 'accepted',
+      canLose: 0,
+      says: /majority of the 2 primaries/,
+      alerts: [],
+    },
+    {
+      name: 'a shard is lost, and full coverage is not required',
+      arrange: loseShard('no'),
+      writes: 'partial',
+      alerts: SHARD_LOST,
+    },
+    {
+      name: 'a shard is lost, and full coverage is required',
+      arrange: loseShard('yes'),
+      writes: 'refused',
+      alerts: [...SHARD_LOST, 'redis.cluster-down'],
+    },
+  ],
 })
 
 agreement<Replication>('Valkey replication', {
-  isInstalled: VALKEY !== null, start: () => Replication.start(VALKEY), ...ofReplication,
+  isInstalled: VALKEY !== null,
+  start: () => Replication.start(VALKEY),
+  ...ofReplication,
   situations: [{ ...PAUSE, says: /has paused writes \(client_pause\)/, alerts: ['redis.paused'] }, BUSY, MISCONF],
 })
-agreement<RedisSentinel>('Valkey Sentinel', { isInstalled: VALKEY !== null, start: () => RedisSentinel.start(VALKEY), ...ofSentinel, situations: [FULL, WATCHED] })
-agreement<RedisCluster>('Valkey Cluster', { isInstalled: VALKEY !== null, start: () => RedisCluster.start(VALKEY), ...ofCluster, situations: [FULL_SHARD, SHARDED] })
+agreement<RedisSentinel>('Valkey Sentinel', {
+  isInstalled: VALKEY !== null,
+  start: () => RedisSentinel.start(VALKEY),
+  ...ofSentinel,
+  situations: [FULL, WATCHED],
+})
+agreement<RedisCluster>('Valkey Cluster', {
+  isInstalled: VALKEY !== null,
+  start: () => RedisCluster.start(VALKEY),
+  ...ofCluster,
+  situations: [FULL_SHARD, SHARDED],
+})

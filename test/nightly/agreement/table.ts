@@ -1,4 +1,7 @@
-/** Brings each situation of a table about on a real engine, tries a real write, and compares the outcome with what Quorate claims. */
+/**
+ * Brings each situation of a table about on a real engine, tries a real write, and compares the outcome with what
+ * Quorate claims.
+ */
 import { appendFileSync } from 'node:fs'
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import type { Target } from '../../../src/contract/engines'
@@ -27,7 +30,10 @@ export interface Situation<Cluster> {
   readonly needsHistoryBecause?: string
   /** The margin that Quorate has to claim. */
   readonly canLose?: number
-  /** Kills `canLose` members, the leader first, and promotes by hand if the engine has no failover. Writes then have to resume. */
+  /**
+   * Kills `canLose` members, the leader first, and promotes by hand if the engine has no failover. Writes then have to
+   * resume.
+   */
   fail?(cluster: Cluster, count: number): Promise<unknown>
   /** The summary in English. */
   readonly says?: RegExp
@@ -49,14 +55,28 @@ export interface Table<Cluster> {
 const eventually = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: PATIENCE_MS, interval: 250 })
 
 async function lookOnce(target: Target) {
-  const options = { json: true, group: null, watcher: null, timeoutMs: 3_000, dataDirectory: temporaryFolder(), acceptNew: false, allowCommands: false }
+  const options = {
+    json: true,
+    group: null,
+    watcher: null,
+    timeoutMs: 3_000,
+    dataDirectory: temporaryFolder(),
+    acceptNew: false,
+    allowCommands: false,
+  }
   const { stdout, exitCode: code } = await observe({ kind: 'address', target }, options)
   // Nothing is printed if nobody answers.
-  const { summary } = JSON.parse(stdout || '{"summary":{"writes":"unknown"}}') as { summary: { writes: Writes; sentence?: string } }
+  const { summary } = JSON.parse(stdout || '{"summary":{"writes":"unknown"}}') as {
+    summary: { writes: Writes; sentence?: string }
+  }
   return { writes: summary.writes, sentence: summary.sentence, code }
 }
 
-async function compare<Cluster extends { target(): Target }>(cluster: Cluster, { tryWrite }: Pick<Table<Cluster>, 'tryWrite'>, row: Situation<Cluster>): Promise<void> {
+async function compare<Cluster extends { target(): Target }>(
+  cluster: Cluster,
+  { tryWrite }: Pick<Table<Cluster>, 'tryWrite'>,
+  row: Situation<Cluster>,
+): Promise<void> {
   const watched = await watch(cluster.target())
   await watched.untilWell()
   const sinceMs = Date.now()
@@ -66,24 +86,61 @@ async function compare<Cluster extends { target(): Target }>(cluster: Cluster, {
   const writes = row.unknownBecause === undefined ? row.writes : 'unknown'
   await eventually(async () => {
     const { derivation, sentence } = await watched.see()
-    const alerts = value(await watched.client.call('health.list', { clusterId: watched.clusterId, resolvedSinceMs: sinceMs, limit: 1_000 }))
-    return { writes: derivation.writes, canLose: derivation.margin.canLose, sentence, alerts: [...new Set(alerts.filter(({ phase }) => phase !== 'resolved').map(({ code, phase }) => (phase === 'firing' ? code : `${code} (pending)`)))].sort() }
-  }).toEqual({ writes, canLose: row.canLose ?? expect.toBeOneOf([expect.any(Number), null]) as unknown, sentence: expect.stringMatching(row.says ?? /./) as unknown, alerts: row.alerts.toSorted() })
+    const alerts = value(
+      await watched.client.call('health.list', {
+        clusterId: watched.clusterId,
+        resolvedSinceMs: sinceMs,
+        limit: 1_000,
+      }),
+    )
+    return {
+      writes: derivation.writes,
+      canLose: derivation.margin.canLose,
+      sentence,
+      alerts: [
+        ...new Set(
+          alerts
+            .filter(({ phase }) => phase !== 'resolved')
+            .map(({ code, phase }) => (phase === 'firing' ? code : `${code} (pending)`)),
+        ),
+      ].sort(),
+    }
+  }).toEqual({
+    writes,
+    canLose: row.canLose ?? (expect.toBeOneOf([expect.any(Number), null]) as unknown),
+    sentence: expect.stringMatching(row.says ?? /./) as unknown,
+    alerts: row.alerts.toSorted(),
+  })
   expect([...row.alerts, ...(row.passing ?? [])]).toEqual(expect.arrayContaining(await watched.firedSince(sinceMs)))
 
   const { moment } = await watched.see()
-  const look = await lookOnce({ ...cluster.target(), endpoints: [...new Set([...cluster.target().endpoints, ...moment.expected.map(({ endpoint }) => endpoint).filter(Boolean)])] })
-  expect(row.needsHistoryBecause === undefined ? [writes] : [writes, 'unknown'], `a single look says: ${look.sentence ?? ''}`).toContain(look.writes)
+  const look = await lookOnce({
+    ...cluster.target(),
+    endpoints: [
+      ...new Set([...cluster.target().endpoints, ...moment.expected.map(({ endpoint }) => endpoint).filter(Boolean)]),
+    ],
+  })
+  expect(
+    row.needsHistoryBecause === undefined ? [writes] : [writes, 'unknown'],
+    `a single look says: ${look.sentence ?? ''}`,
+  ).toContain(look.writes)
   if (look.writes !== 'accepted') expect(look.writes === 'refused' ? [3, 4] : [1, 3, 4, 5]).toContain(look.code)
   expect(await tryWrite(cluster), 'the situation lasted').toBe(row.writes)
 
   if (row.fail === undefined) return
   await row.fail(cluster, row.canLose ?? 0)
-  await until(`writes to resume after ${row.canLose ?? 0} failures`, 2 * PATIENCE_MS, async () => (await tryWrite(cluster)) === 'accepted')
+  await until(
+    `writes to resume after ${row.canLose ?? 0} failures`,
+    2 * PATIENCE_MS,
+    async () => (await tryWrite(cluster)) === 'accepted',
+  )
 }
 
 /** Each row is a test, and adds a line to the file that `AGREEMENT_REPORT` names. */
-export function agreement<Cluster extends { target(): Target; close(): Promise<void> }>(engine: string, table: Table<Cluster>): void {
+export function agreement<Cluster extends { target(): Target; close(): Promise<void> }>(
+  engine: string,
+  table: Table<Cluster>,
+): void {
   describe.skipIf(!table.isInstalled)(engine, () => {
     let cluster: Cluster | null = null
     const discard = async (): Promise<void> => {
@@ -95,7 +152,11 @@ export function agreement<Cluster extends { target(): Target; close(): Promise<v
       let [agrees, isRestored] = [false, false]
       onTestFinished(async () => {
         const report = process.env['AGREEMENT_REPORT']
-        if (report !== undefined) appendFileSync(report, `${JSON.stringify({ engine, name: row.name, agrees, isUnknown: row.unknownBecause !== undefined })}\n`)
+        if (report !== undefined)
+          appendFileSync(
+            report,
+            `${JSON.stringify({ engine, name: row.name, agrees, isUnknown: row.unknownBecause !== undefined })}\n`,
+          )
         if (!isRestored) await discard()
       })
       cluster ??= await table.start()

@@ -1,7 +1,11 @@
 import type { Target } from '../../../src/contract/engines'
 import { present } from '../../../src/core/base'
 import { canStallDisks, firewallBefore, stallDisk, type Firewall } from '../../integration/engines/support/hanging'
-import { ZooKeeperCluster, zooKeeperInstalled, type ZooKeeperOptions } from '../../integration/engines/support/zookeeper'
+import {
+  ZooKeeperCluster,
+  zooKeeperInstalled,
+  type ZooKeeperOptions,
+} from '../../integration/engines/support/zookeeper'
 import { agreement, type Situation } from './table'
 
 /** A server is given up after 4 s of silence. */
@@ -59,11 +63,13 @@ const isInstalled = zooKeeperInstalled()
 
 function table(options: ZooKeeperOptions, situations: readonly Situation<Ensemble>[]): void {
   agreement('zookeeper', {
-    isInstalled, situations,
+    isInstalled,
+    situations,
     async start() {
       const settings = [SYNC_LIMIT, ...(options.settings ?? [])]
       const ensemble = new Ensemble(await ZooKeeperCluster.start({ ...options, words: 'srvr,mntr,conf', settings }))
-      for (const { name, host, ports } of ensemble.zookeeper.members) ensemble.firewalls.set(name, await firewallBefore(host, ports.client))
+      for (const { name, host, ports } of ensemble.zookeeper.members)
+        ensemble.firewalls.set(name, await firewallBefore(host, ports.client))
       return ensemble
     },
     async tryWrite({ zookeeper, parents }) {
@@ -79,21 +85,40 @@ const fail = async (ensemble: Ensemble) => ensemble.kill(await ensemble.zookeepe
 
 table({ hasObserver: true, properties: ['zookeeper.enforceQuota=true'] }, [
   {
-    name: 'three voters and an observer are healthy', arrange: nothing, fail, restore,
-    writes: 'accepted', canLose: 1, says: /server\.4 is an observer/, alerts: [],
+    name: 'three voters and an observer are healthy',
+    arrange: nothing,
+    fail,
+    restore,
+    writes: 'accepted',
+    canLose: 1,
+    says: /server\.4 is an observer/,
+    alerts: [],
   },
   {
-    name: 'a follower is frozen', arrange: async (ensemble) => ensemble.zookeeper.servers.pause(await ensemble.follower()), restore,
-    writes: 'accepted', canLose: 0, says: /is silent/, alerts: ['node-failed'],
+    name: 'a follower is frozen',
+    arrange: async (ensemble) => ensemble.zookeeper.servers.pause(await ensemble.follower()),
+    restore,
+    writes: 'accepted',
+    canLose: 0,
+    says: /is silent/,
+    alerts: ['node-failed'],
   },
   {
-    name: 'only the console cannot reach a follower', arrange: async (ensemble) => { ensemble.hide(await ensemble.follower()) }, restore,
-    writes: 'accepted', alerts: ['not-observed'],
+    name: 'only the console cannot reach a follower',
+    arrange: async (ensemble) => {
+      ensemble.hide(await ensemble.follower())
+    },
+    restore,
+    writes: 'accepted',
+    alerts: ['not-observed'],
   },
   {
-    name: 'two voters are killed, and the observer does not make up for them', restore,
-    arrange: async (ensemble) => ensemble.kill(...await ensemble.zookeeper.followers()),
-    writes: 'refused', says: /1 of 3 voters/, alerts: ['node-failed', 'quorum-lost'],
+    name: 'two voters are killed, and the observer does not make up for them',
+    restore,
+    arrange: async (ensemble) => ensemble.kill(...(await ensemble.zookeeper.followers())),
+    writes: 'refused',
+    says: /1 of 3 voters/,
+    alerts: ['node-failed', 'quorum-lost'],
   },
   {
     name: 'a hard quota is used up',
@@ -102,50 +127,92 @@ table({ hasObserver: true, properties: ['zookeeper.enforceQuota=true'] }, [
       await ensemble.zookeeper.cli('server.1', 'setquota', '-N', '1', '/shop')
       ensemble.parents = ['', '/shop']
     },
-    writes: 'partial', says: /hard quota under \/shop/, alerts: ['zookeeper.quota-exceeded'], passing: ['zookeeper.quota-reached'],
+    writes: 'partial',
+    says: /hard quota under \/shop/,
+    alerts: ['zookeeper.quota-exceeded'],
+    passing: ['zookeeper.quota-reached'],
   },
 ])
 
 table({ isStatic: true, properties: ['readonlymode.enabled=true'] }, [
   {
-    name: 'only the console cannot reach the leader', arrange: async (ensemble) => { ensemble.hide(await ensemble.zookeeper.leader()) }, restore,
-    writes: 'accepted', unknownBecause: 'followers do not name their leader, and go on for syncLimit without one', alerts: ['not-observed'],
+    name: 'only the console cannot reach the leader',
+    arrange: async (ensemble) => {
+      ensemble.hide(await ensemble.zookeeper.leader())
+    },
+    restore,
+    writes: 'accepted',
+    unknownBecause: 'followers do not name their leader, and go on for syncLimit without one',
+    alerts: ['not-observed'],
   },
   {
-    name: 'the leader is frozen', restore,
+    name: 'the leader is frozen',
+    restore,
     arrange: async ({ zookeeper }) => zookeeper.servers.pause(await zookeeper.leader()),
-    writes: 'accepted', canLose: 0, alerts: ['node-failed'], passing: ['no-leader'],
+    writes: 'accepted',
+    canLose: 0,
+    alerts: ['node-failed'],
+    passing: ['no-leader'],
   },
   {
-    name: 'the last server is in read-only mode', arrange: async (ensemble) => ensemble.kill(...await ensemble.zookeeper.followers()),
-    writes: 'refused', says: /1 of 3 voters/, alerts: ['node-failed', 'quorum-lost', 'zookeeper.read-only'],
+    name: 'the last server is in read-only mode',
+    arrange: async (ensemble) => ensemble.kill(...(await ensemble.zookeeper.followers())),
+    writes: 'refused',
+    says: /1 of 3 voters/,
+    alerts: ['node-failed', 'quorum-lost', 'zookeeper.read-only'],
   },
 ])
 
 table({ settings: ['group.1=1:2:3', 'weight.1=2', 'weight.2=1', 'weight.3=0'] }, [
   {
-    name: 'one server has most of the weight, and another has none', arrange: nothing, restore,
-    writes: 'accepted', canLose: 0, says: /server\.3 has weight 0/, alerts: [],
+    name: 'one server has most of the weight, and another has none',
+    arrange: nothing,
+    restore,
+    writes: 'accepted',
+    canLose: 0,
+    says: /server\.3 has weight 0/,
+    alerts: [],
   },
   {
-    name: 'the heavy server goes on alone', arrange: (ensemble) => ensemble.kill('server.2', 'server.3'), restore,
-    writes: 'accepted', canLose: 0, alerts: ['node-failed'], passing: ['no-leader'],
+    name: 'the heavy server goes on alone',
+    arrange: (ensemble) => ensemble.kill('server.2', 'server.3'),
+    restore,
+    writes: 'accepted',
+    canLose: 0,
+    alerts: ['node-failed'],
+    passing: ['no-leader'],
   },
   {
-    name: 'the heavy server is killed, and two of three are left', arrange: (ensemble) => ensemble.kill('server.1'),
-    writes: 'refused', alerts: ['node-failed', 'quorum-lost'],
+    name: 'the heavy server is killed, and two of three are left',
+    arrange: (ensemble) => ensemble.kill('server.1'),
+    writes: 'refused',
+    alerts: ['node-failed', 'quorum-lost'],
   },
 ])
 
 table({ isStandalone: true }, [
-  { name: 'a standalone server is healthy', arrange: nothing, restore, writes: 'accepted', canLose: 0, says: /standalone mode/, alerts: [] },
-  ...(canStallDisks() ? [{
-    name: 'the disk of a standalone server hangs',
-    async arrange(ensemble: Ensemble) {
-      const [pid = 0] = ensemble.zookeeper.servers.pause('server.1')
-      ensemble.zookeeper.servers.resume('server.1')
-      ensemble.release = await stallDisk(pid)
-    },
-    writes: 'refused', says: /Requests wait at/, alerts: ['zookeeper.stalled'],
-  } as const] : []),
+  {
+    name: 'a standalone server is healthy',
+    arrange: nothing,
+    restore,
+    writes: 'accepted',
+    canLose: 0,
+    says: /standalone mode/,
+    alerts: [],
+  },
+  ...(canStallDisks()
+    ? [
+        {
+          name: 'the disk of a standalone server hangs',
+          async arrange(ensemble: Ensemble) {
+            const [pid = 0] = ensemble.zookeeper.servers.pause('server.1')
+            ensemble.zookeeper.servers.resume('server.1')
+            ensemble.release = await stallDisk(pid)
+          },
+          writes: 'refused',
+          says: /Requests wait at/,
+          alerts: ['zookeeper.stalled'],
+        } as const,
+      ]
+    : []),
 ])

@@ -14,8 +14,16 @@ import { PATIENCE_MS } from '../../integration/engines/support/servers'
 import { ZooKeeperCluster, zooKeeperInstalled } from '../../integration/engines/support/zookeeper'
 import { until } from '../../integration/support/until'
 
-const CLUSTERS: readonly (readonly [name: string, isInstalled: () => boolean, { start(): Promise<{ target(): Target; close(): Promise<void> }> }])[] = [
-  ['MariaDB', hasMariadb, MariadbCluster], ['NATS', hasNats, Nats], ['Patroni', patroniInstalled, PatroniCluster], ['RabbitMQ', hasRabbitMq, RabbitMq], ['ZooKeeper', zooKeeperInstalled, ZooKeeperCluster],
+const CLUSTERS: readonly (readonly [
+  name: string,
+  isInstalled: () => boolean,
+  { start(): Promise<{ target(): Target; close(): Promise<void> }> },
+])[] = [
+  ['MariaDB', hasMariadb, MariadbCluster],
+  ['NATS', hasNats, Nats],
+  ['Patroni', patroniInstalled, PatroniCluster],
+  ['RabbitMQ', hasRabbitMq, RabbitMq],
+  ['ZooKeeper', zooKeeperInstalled, ZooKeeperCluster],
 ]
 
 for (const [name, isInstalled, Cluster] of CLUSTERS) {
@@ -24,10 +32,24 @@ for (const [name, isInstalled, Cluster] of CLUSTERS) {
     onTestFinished(() => cluster.close())
     const [endpoint = ''] = cluster.target().endpoints
     const engine = present(engineOf(cluster.target()), 'it is in the table')
-    expect(await until('the port to answer', PATIENCE_MS, async () => (await recognise(endpoint, { tls: null, tunnel: null }, ENGINES)).engine)).toBe(engine)
+    expect(
+      await until(
+        'the port to answer',
+        PATIENCE_MS,
+        async () => (await recognise(endpoint, { tls: null, tunnel: null }, ENGINES)).engine,
+      ),
+    ).toBe(engine)
 
     const { traces } = present(await engine.atHand?.(), 'each engine leaves traces').AT_HAND
-    const leads = leadsOf(engine, traces, seenIn(execFileSync('sh', ['-c', surveyScript([traces], 'mark')], { encoding: 'utf8' })))
-    expect(leads.filter(({ hasProcess }) => hasProcess).flatMap(({ places }) => places.map(({ host, port }) => `${host}:${port}`))).toContain(endpoint)
+    const leads = leadsOf(
+      engine,
+      traces,
+      seenIn(execFileSync('sh', ['-c', surveyScript([traces], 'mark')], { encoding: 'utf8' })),
+    )
+    expect(
+      leads
+        .filter(({ hasProcess }) => hasProcess)
+        .flatMap(({ places }) => places.map(({ host, port }) => `${host}:${port}`)),
+    ).toContain(endpoint)
   })
 }

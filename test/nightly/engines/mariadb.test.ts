@@ -5,7 +5,14 @@ import type { Target } from '../../../src/contract/engines'
 import { isUnknown } from '../../../src/core/observation'
 import { openCanary } from '../../../src/main/console/engines/mariadb'
 import { GaleraCluster, hasGalera } from '../../integration/engines/support/galera'
-import { commandsOfReadme, hasMariadb, MariadbCluster, MONITOR, NUMBERS, type MariadbServers } from '../../integration/engines/support/mariadb'
+import {
+  commandsOfReadme,
+  hasMariadb,
+  MariadbCluster,
+  MONITOR,
+  NUMBERS,
+  type MariadbServers,
+} from '../../integration/engines/support/mariadb'
 import { watch } from '../../integration/engines/support/watched'
 import { runHere } from '../../integration/support/command-here'
 import { startConsole, value } from '../../integration/support/console'
@@ -19,33 +26,73 @@ async function refusalOf(target: Target): Promise<string> {
 }
 
 const observe = (cluster: MariadbServers, address: string, ...argv: string[]) =>
-  runHere('observe', `mariadb://${address}`, '--user', MONITOR.user, '--password-file', cluster.servers.file('password', MONITOR.password), ...argv)
+  runHere(
+    'observe',
+    `mariadb://${address}`,
+    '--user',
+    MONITOR.user,
+    '--password-file',
+    cluster.servers.file('password', MONITOR.password),
+    ...argv,
+  )
 
 async function canaryAt(cluster: MariadbServers, n: number, user = 'quorate_canary') {
-  const canary = await openCanary({ endpoint: cluster.endpoint(n), clientAddress: undefined }, { tls: null, tunnel: null, auth: { ...MONITOR, user } })
-  onTestFinished(() => { canary.close() })
+  const canary = await openCanary(
+    { endpoint: cluster.endpoint(n), clientAddress: undefined },
+    { tls: null, tunnel: null, auth: { ...MONITOR, user } },
+  )
+  onTestFinished(() => {
+    canary.close()
+  })
   return canary
 }
-const CANARY_SETUP = ['CREATE DATABASE', 'CREATE TABLE', 'CREATE USER quorate_canary', 'GRANT SELECT'].map(commandsOfReadme).join('\n')
+const CANARY_SETUP = ['CREATE DATABASE', 'CREATE TABLE', 'CREATE USER quorate_canary', 'GRANT SELECT']
+  .map(commandsOfReadme)
+  .join('\n')
 
-/** Passes connections on from 127.0.0.2, because a server never blocks 127.0.0.1. `isCut`: it passes nothing on, and keeps them open. */
+/**
+ * Passes connections on from 127.0.0.2, because a server never blocks 127.0.0.1. `isCut`: it passes nothing on, and
+ * keeps them open.
+ */
 async function relayTo(port: number) {
   const sockets: Socket[] = []
   const relay = { port: 0, isCut: false }
   const server = createServer((near) => {
     const far = connect({ host: '127.0.0.1', port, localAddress: '127.0.0.2' })
-    for (const [from, to] of [[near, far], [far, near]] as const) sockets.push(from.on('data', (part) => { if (!relay.isCut) to.write(part) }).on('error', () => undefined).on('close', () => to.end()))
+    for (const [from, to] of [
+      [near, far],
+      [far, near],
+    ] as const)
+      sockets.push(
+        from
+          .on('data', (part) => {
+            if (!relay.isCut) to.write(part)
+          })
+          .on('error', () => undefined)
+          .on('close', () => to.end()),
+      )
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  onTestFinished(() => { server.close(); for (const socket of sockets) socket.destroy() })
+  onTestFinished(() => {
+    server.close()
+    for (const socket of sockets) socket.destroy()
+  })
   return Object.assign(relay, { port: (server.address() as AddressInfo).port })
 }
 
 describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
   let cluster: MariadbCluster
   let files: ReturnType<typeof makeCertificates>
-  const tlsOf = (more: Partial<NonNullable<Target['tls']>> = {}): Target['tls'] => ({ ca: files.ca, certificate: null, key: null, serverName: null, ...more })
-  const settled = async (): Promise<void> => { for (const n of [2, 3]) await cluster.catchUp(n, 1) }
+  const tlsOf = (more: Partial<NonNullable<Target['tls']>> = {}): Target['tls'] => ({
+    ca: files.ca,
+    certificate: null,
+    key: null,
+    serverName: null,
+    ...more,
+  })
+  const settled = async (): Promise<void> => {
+    for (const n of [2, 3]) await cluster.catchUp(n, 1)
+  }
   // m1 and m2 offer TLS.
   beforeAll(async () => {
     cluster = await MariadbCluster.start((servers, n) => {
@@ -57,7 +104,10 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
   afterAll(() => cluster.close())
 
   test('the command line finds all from a replica, and leaves no broken connection behind', async () => {
-    const aborted = () => Promise.all(NUMBERS.flatMap((n) => ['Aborted_clients', 'Aborted_connects'].map((name) => cluster.status(n, name))))
+    const aborted = () =>
+      Promise.all(
+        NUMBERS.flatMap((n) => ['Aborted_clients', 'Aborted_connects'].map((name) => cluster.status(n, name))),
+      )
     const before = await aborted()
     const { stdout, code } = await observe(cluster, cluster.endpoint(2))
     expect([code, stdout]).toEqual([0, expect.stringContaining('2 standbys follow')])
@@ -65,7 +115,10 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
   })
 
   test('a wrong password, a locked user, another way of signing in, and missing rights', async () => {
-    await cluster.sql(1, `CREATE USER bare IDENTIFIED BY 'b'; CREATE USER locked IDENTIFIED BY 'l' ACCOUNT LOCK; SET sql_log_bin = 0; INSTALL SONAME 'auth_ed25519'; CREATE USER curve IDENTIFIED VIA ed25519 USING PASSWORD('c')`)
+    await cluster.sql(
+      1,
+      `CREATE USER bare IDENTIFIED BY 'b'; CREATE USER locked IDENTIFIED BY 'l' ACCOUNT LOCK; SET sql_log_bin = 0; INSTALL SONAME 'auth_ed25519'; CREATE USER curve IDENTIFIED VIA ed25519 USING PASSWORD('c')`,
+    )
     const as = (user: string, password: string): Target => ({ ...cluster.target(), auth: { user, password } })
     expect(await refusalOf(as('quorate', 'wrong'))).toContain('does not accept the user name or the password')
     expect(await refusalOf(as('locked', 'l'))).toContain('ACCOUNT UNLOCK')
@@ -74,20 +127,39 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     await cluster.sql(1, grant)
     await settled()
     await (await watch(as('bare', 'b'))).untilSaid(/may not list the replicas of \S+, so 2 of them cannot be asked/)
-    await (await watch({ ...as('bare', 'b'), endpoints: NUMBERS.map((n) => cluster.endpoint(n)) })).untilSaid(/\)\. 2 standbys follow; can lose 2\./)
+    await (
+      await watch({ ...as('bare', 'b'), endpoints: NUMBERS.map((n) => cluster.endpoint(n)) })
+    ).untilSaid(/\)\. 2 standbys follow; can lose 2\./)
   })
 
   test('TLS', async () => {
     const secure = (tls: Target['tls'], n = 1): Promise<string> => refusalOf({ ...cluster.target(n), tls })
-    expect([await secure(tlsOf()), await secure(tlsOf({ serverName: 'etcd.test' })), await secure(tlsOf({ ca: null, verify: 'none' }))]).toEqual(['', '', ''])
+    expect([
+      await secure(tlsOf()),
+      await secure(tlsOf({ serverName: 'etcd.test' })),
+      await secure(tlsOf({ ca: null, verify: 'none' })),
+    ]).toEqual(['', '', ''])
     expect(await secure(tlsOf({ serverName: 'other.test' }))).toContain('is for another name')
     expect(await secure(tlsOf({ ca: null }))).toContain('an authority that was not given')
     expect(await secure(tlsOf(), 3)).toContain('does not speak TLS')
-    await cluster.sql(1, `CREATE USER certified IDENTIFIED BY 'c' REQUIRE X509; GRANT SLAVE MONITOR ON *.* TO certified`)
-    expect(await refusalOf({ ...cluster.target(), auth: { user: 'certified', password: 'c' }, tls: tlsOf({ certificate: files.clientCertificate, key: files.clientKey }) })).toBe('')
+    await cluster.sql(
+      1,
+      `CREATE USER certified IDENTIFIED BY 'c' REQUIRE X509; GRANT SLAVE MONITOR ON *.* TO certified`,
+    )
+    expect(
+      await refusalOf({
+        ...cluster.target(),
+        auth: { user: 'certified', password: 'c' },
+        tls: tlsOf({ certificate: files.clientCertificate, key: files.clientKey }),
+      }),
+    ).toBe('')
     await cluster.sql(1, 'SET GLOBAL require_secure_transport = 1')
     const plain = await secure(null)
-    const { stdout } = await observe(cluster, `${cluster.endpoint(1)}?ssl-mode=VERIFY_IDENTITY&ssl-ca=${files.ca}`, '--json')
+    const { stdout } = await observe(
+      cluster,
+      `${cluster.endpoint(1)}?ssl-mode=VERIFY_IDENTITY&ssl-ca=${files.ca}`,
+      '--json',
+    )
     await cluster.sql(1, 'SET GLOBAL require_secure_transport = 0')
     expect(plain).toMatch(/TLS.*\?sslMode=verify-full/)
     expect(stdout).toContain('Writes go on.')
@@ -98,7 +170,11 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     await expect(canaryAt(cluster, 1)).rejects.toThrow(/does not accept the user name/)
     await cluster.sql(1, CANARY_SETUP)
     const canary = await canaryAt(cluster, 1)
-    expect([await canary.write(), await canary.write(), await cluster.sql(1, 'SELECT COUNT(*) FROM quorate.canary')]).toEqual([null, null, '1'])
+    expect([
+      await canary.write(),
+      await canary.write(),
+      await cluster.sql(1, 'SELECT COUNT(*) FROM quorate.canary'),
+    ]).toEqual([null, null, '1'])
     for (const variable of ['read_only', 'tx_read_only']) {
       await cluster.sql(1, `SET GLOBAL ${variable} = 1`)
       const opened = await canaryAt(cluster, 1)
@@ -108,7 +184,10 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     }
     await cluster.hold(1, 'FLUSH TABLES WITH READ LOCK')
     const blocked = canary.write()
-    await cluster.untilRow(1, "SELECT 1 FROM information_schema.processlist WHERE state = 'Waiting for backup lock' AND user = 'quorate_canary'")
+    await cluster.untilRow(
+      1,
+      "SELECT 1 FROM information_schema.processlist WHERE state = 'Waiting for backup lock' AND user = 'quorate_canary'",
+    )
     await cluster.release(1)
     expect(await blocked).toBeNull()
     await cluster.sql(1, 'DROP TABLE quorate.canary')
@@ -119,8 +198,13 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     const traces = () => cluster.sql(1, 'SELECT @@gtid_binlog_pos; SHOW MASTER STATUS; XA RECOVER')
     const before = await traces()
     const watched = await watch(cluster.target())
-    const { moment } = await watched.untilSeen('an idle primary', (seen) => seen.moment.observations.some(({ nodeId, metrics }) => nodeId === '1' && metrics?.['mariadb.queries'] === 0))
-    expect(moment.observations.find(({ nodeId }) => nodeId === '1')).toMatchObject({ clientAddress: cluster.endpoint(1), metrics: { 'mariadb.rows-changed': 0, 'mariadb.binlog-rate': 0 } })
+    const { moment } = await watched.untilSeen('an idle primary', (seen) =>
+      seen.moment.observations.some(({ nodeId, metrics }) => nodeId === '1' && metrics?.['mariadb.queries'] === 0),
+    )
+    expect(moment.observations.find(({ nodeId }) => nodeId === '1')).toMatchObject({
+      clientAddress: cluster.endpoint(1),
+      metrics: { 'mariadb.rows-changed': 0, 'mariadb.binlog-rate': 0 },
+    })
     expect(await traces()).toBe(before)
   })
 
@@ -131,7 +215,11 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     const sinceMs = Date.now()
     relay.isCut = true
     await watched.untilFiring('not-observed')
-    expect([(await watched.see()).derivation.writes, await cluster.takesWrite(1), await watched.firedSince(sinceMs)]).toEqual(['unknown', true, ['not-observed']])
+    expect([
+      (await watched.see()).derivation.writes,
+      await cluster.takesWrite(1),
+      await watched.firedSince(sinceMs),
+    ]).toEqual(['unknown', true, ['not-observed']])
   })
 
   test('a host that is blocked', async () => {
@@ -140,7 +228,13 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     await cluster.sql(3, 'SET GLOBAL max_connect_errors = 3')
     // Each probe breaks one handshake, and the sign-in after it clears the count.
     for (let probes = 0; probes < 5; probes += 1) expect(await refusalOf(target)).toBe('')
-    const knock = () => new Promise<boolean>((resolve) => { const socket = connect(port, '127.0.0.1').once('data', (part) => { socket.end(); resolve(part.includes('blocked')) }) })
+    const knock = () =>
+      new Promise<boolean>((resolve) => {
+        const socket = connect(port, '127.0.0.1').once('data', (part) => {
+          socket.end()
+          resolve(part.includes('blocked'))
+        })
+      })
     for (let knocks = 0; knocks < 50 && !(await knock());) knocks += 1
     expect(await refusalOf(target)).toMatch(/has blocked this host.*FLUSH HOSTS/)
     await cluster.sql(3, 'FLUSH LOCAL HOSTS')
@@ -156,8 +250,13 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     await cluster.sql(1, 'INSERT INTO shop.orders VALUES ()')
     await settled()
     relay.isCut = true
-    await cluster.sql(1, 'INSERT INTO shop.orders VALUES (); SET gtid_domain_id = 4; INSERT INTO shop.orders VALUES (); INSERT INTO shop.orders VALUES ()')
-    await watched.untilSeen('3 entries and no time', ({ derivation }) => derivation.lag.some(({ nodeId, entries, seconds }) => nodeId === '3' && entries === 3n && isUnknown(seconds)))
+    await cluster.sql(
+      1,
+      'INSERT INTO shop.orders VALUES (); SET gtid_domain_id = 4; INSERT INTO shop.orders VALUES (); INSERT INTO shop.orders VALUES ()',
+    )
+    await watched.untilSeen('3 entries and no time', ({ derivation }) =>
+      derivation.lag.some(({ nodeId, entries, seconds }) => nodeId === '3' && entries === 3n && isUnknown(seconds)),
+    )
     await cluster.sql(3, 'STOP SLAVE')
     await cluster.follow(3, 1)
     await watched.untilWell()
@@ -168,9 +267,14 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
     await watched.untilWell()
     await cluster.sql(3, 'SET sql_log_bin = 0; INSERT INTO shop.orders VALUES (4711)')
     await cluster.sql(1, 'INSERT INTO shop.orders VALUES (4711)')
-    expect((await watched.untilSaid(/The SQL thread of \S+ has stopped: .*Duplicate entry/)).sentence).not.toContain("'4711'")
+    expect((await watched.untilSaid(/The SQL thread of \S+ has stopped: .*Duplicate entry/)).sentence).not.toContain(
+      "'4711'",
+    )
     await watched.untilFiring('mariadb.sql-stopped')
-    await cluster.sql(3, 'SET sql_log_bin = 0; DELETE FROM shop.orders WHERE id = 4711; START SLAVE; STOP SLAVE IO_THREAD')
+    await cluster.sql(
+      3,
+      'SET sql_log_bin = 0; DELETE FROM shop.orders WHERE id = 4711; START SLAVE; STOP SLAVE IO_THREAD',
+    )
     await watched.untilFiring('mariadb.io-stopped')
     await cluster.sql(3, 'STOP SLAVE; RESET SLAVE ALL; SET GLOBAL read_only = 0')
     await watched.untilFiring('two-primaries')
@@ -185,14 +289,19 @@ describe.skipIf(!hasMariadb())('MariaDB with GTID replication', () => {
 test.skipIf(!hasMariadb())('one look at a ring needs only SLAVE MONITOR, from either side', async () => {
   const cluster = await MariadbCluster.start()
   onTestFinished(() => cluster.close())
-  await cluster.sql(1, `SET GLOBAL rpl_semi_sync_master_enabled = 0; REVOKE REPLICATION MASTER ADMIN ON *.* FROM ${MONITOR.user}`)
+  await cluster.sql(
+    1,
+    `SET GLOBAL rpl_semi_sync_master_enabled = 0; REVOKE REPLICATION MASTER ADMIN ON *.* FROM ${MONITOR.user}`,
+  )
   await cluster.sql(3, 'STOP SLAVE')
   await cluster.untilStatus(1, 'Slaves_connected', '1')
   await cluster.catchUp(2, 1)
   await cluster.follow(1, 2)
-  for (const n of [1, 2]) await cluster.sql(n, `SET GLOBAL read_only = 0; SET gtid_domain_id = ${n}; INSERT INTO shop.orders VALUES (${n})`)
+  for (const n of [1, 2])
+    await cluster.sql(n, `SET GLOBAL read_only = 0; SET gtid_domain_id = ${n}; INSERT INTO shop.orders VALUES (${n})`)
   const said = async (n: number) => (({ code, stdout }) => [code, stdout])(await observe(cluster, cluster.endpoint(n)))
-  for (const n of [1, 2]) expect(await said(n)).toEqual([0, expect.stringContaining('take writes and follow each other')])
+  for (const n of [1, 2])
+    expect(await said(n)).toEqual([0, expect.stringContaining('take writes and follow each other')])
   await cluster.sql(2, 'STOP SLAVE')
   for (const n of [1, 2]) expect((await said(n))[1]).toContain('Split brain')
   await cluster.sql(2, 'START SLAVE')
@@ -204,7 +313,9 @@ test.skipIf(!hasMariadb())('one look at a ring needs only SLAVE MONITOR, from ei
 describe.skipIf(!hasGalera())('Galera, whose members announce no address', () => {
   let cluster: GaleraCluster
   const watchAll = () => watch({ ...cluster.target(), endpoints: NUMBERS.map((n) => cluster.endpoint(n)) })
-  beforeAll(async () => { cluster = await GaleraCluster.start(false) })
+  beforeAll(async () => {
+    cluster = await GaleraCluster.start(false)
+  })
   afterAll(() => cluster.close())
 
   test('one address tells how many are missing', async () => {
@@ -226,8 +337,15 @@ describe.skipIf(!hasGalera())('Galera, whose members announce no address', () =>
     await cluster.setOption(3, 'gcs.fc_limit=2')
     await cluster.hold(3, 'SET wsrep_on = 0; LOCK TABLES shop.orders WRITE')
     const writes = cluster.sql(1, 'INSERT INTO shop.orders VALUES ();'.repeat(40))
-    await watched.untilSeen('flow control', ({ derivation: { lag, issues } }) =>
-      issues.some(({ code }) => code === 'mariadb.flow-control-stall') && lag.some(({ name, entries, flow }) => name === 'g3' && !isUnknown(entries) && entries > 1n && flow === 'Synced, flow control'))
+    await watched.untilSeen(
+      'flow control',
+      ({ derivation: { lag, issues } }) =>
+        issues.some(({ code }) => code === 'mariadb.flow-control-stall') &&
+        lag.some(
+          ({ name, entries, flow }) =>
+            name === 'g3' && !isUnknown(entries) && entries > 1n && flow === 'Synced, flow control',
+        ),
+    )
     await cluster.release(3)
     await writes
     await watched.untilWell()
@@ -246,7 +364,9 @@ describe.skipIf(!hasGalera())('Galera, whose members announce no address', () =>
     await cluster.setOption(3, 'gmcast.isolate=1')
     await watched.untilFiring('mariadb.non-primary')
     expect(await cluster.status(3, 'wsrep_cluster_conf_id')).toBe('18446744073709551615')
-    await watched.untilSaid(/^Writes go on\. Any member of view \d takes them\. g3 is not in that view; losing one more stops writes\.$/)
+    await watched.untilSaid(
+      /^Writes go on\. Any member of view \d takes them\. g3 is not in that view; losing one more stops writes\.$/,
+    )
     await cluster.setOption(3, 'pc.bootstrap=YES')
     await watched.untilSaid(/g1, g2, g3 take writes in separate views/)
 
@@ -254,18 +374,29 @@ describe.skipIf(!hasGalera())('Galera, whose members announce no address', () =>
     await watched.untilSaid(/^Writes have stopped.*No member that answers has a majority of the last view\./)
     await watched.untilFiring('quorum-lost')
     await cluster.setOption(1, 'pc.bootstrap=YES')
-    expect((await watched.untilSaid(/^Writes go on\./)).derivation.margin).toMatchObject({ voters: 3, needed: 1, canLose: 0 })
+    expect((await watched.untilSaid(/^Writes go on\./)).derivation.margin).toMatchObject({
+      voters: 3,
+      needed: 1,
+      canLose: 0,
+    })
   })
 })
 
-test.skipIf(!hasGalera())('an asynchronous replica of a Galera node is a cluster with that node as its primary', async () => {
-  const cluster = await GaleraCluster.withReplica()
-  onTestFinished(() => cluster.close())
-  const said = async (n: number) => (({ code, stdout, stderr }) => [code, stdout + stderr])(await observe(cluster, cluster.endpoint(n)))
-  expect(await said(2)).toEqual([0, expect.stringMatching(/Writes go on\..*1 standby follows.*is also a node of a Galera cluster/s)])
-  expect(await said(1)).toEqual([0, expect.stringMatching(/Writes go on\..*g1 also feeds asynchronous replicas/s)])
-  await cluster.sql(1, 'SET GLOBAL wsrep_reject_queries = ALL')
-  expect(await said(2)).toEqual([4, expect.stringContaining('wsrep_reject_queries is ALL')])
-  await cluster.sql(1, 'SET GLOBAL wsrep_reject_queries = NONE; SET GLOBAL wsrep_on = OFF')
-  expect((await said(1))[1]).toContain('has wsrep_on=OFF')
-})
+test.skipIf(!hasGalera())(
+  'an asynchronous replica of a Galera node is a cluster with that node as its primary',
+  async () => {
+    const cluster = await GaleraCluster.withReplica()
+    onTestFinished(() => cluster.close())
+    const said = async (n: number) =>
+      (({ code, stdout, stderr }) => [code, stdout + stderr])(await observe(cluster, cluster.endpoint(n)))
+    expect(await said(2)).toEqual([
+      0,
+      expect.stringMatching(/Writes go on\..*1 standby follows.*is also a node of a Galera cluster/s),
+    ])
+    expect(await said(1)).toEqual([0, expect.stringMatching(/Writes go on\..*g1 also feeds asynchronous replicas/s)])
+    await cluster.sql(1, 'SET GLOBAL wsrep_reject_queries = ALL')
+    expect(await said(2)).toEqual([4, expect.stringContaining('wsrep_reject_queries is ALL')])
+    await cluster.sql(1, 'SET GLOBAL wsrep_reject_queries = NONE; SET GLOBAL wsrep_on = OFF')
+    expect((await said(1))[1]).toContain('has wsrep_on=OFF')
+  },
+)

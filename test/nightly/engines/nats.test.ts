@@ -11,7 +11,8 @@ import { temporaryFolder } from '../../integration/support/folders'
 import { freePorts } from '../../integration/support/ports'
 import { until } from '../../integration/support/until'
 
-const isShort = ({ derivation: { groups } }: Seen): boolean => groups.length === 3 && groups.every(({ state }) => state === 'at-risk')
+const isShort = ({ derivation: { groups } }: Seen): boolean =>
+  groups.length === 3 && groups.every(({ state }) => state === 'at-risk')
 
 async function started(): Promise<Nats> {
   const cluster = await Nats.start()
@@ -22,7 +23,10 @@ async function started(): Promise<Nats> {
 /** Returns what the step that failed says; '' if none did. */
 async function prober() {
   const { client } = await startConsole()
-  return async (target: Target): Promise<string> => value(await client.call('engines.probe', { target })).steps.flatMap(({ ok, text, hint }) => (ok ? [] : [text, hint])).join(' ')
+  return async (target: Target): Promise<string> =>
+    value(await client.call('engines.probe', { target }))
+      .steps.flatMap(({ ok, text, hint }) => (ok ? [] : [text, hint]))
+      .join(' ')
 }
 
 describe.skipIf(!hasNats())('NATS', () => {
@@ -32,7 +36,8 @@ describe.skipIf(!hasNats())('NATS', () => {
     expect(await as(MONITOR)).toBe('')
     expect(await as({ ...MONITOR, password: 'wrong' })).toContain('does not accept the user name or the password')
     expect(await as(null)).toContain('only to a user of the system account')
-    for (const user of [APP, 'mute']) expect(await as({ user, password: user })).toMatch(/may not ask the system account.*accounts \{ \$SYS/)
+    for (const user of [APP, 'mute'])
+      expect(await as({ user, password: user })).toMatch(/may not ask the system account.*accounts \{ \$SYS/)
   })
 
   test('at the monitoring ports, followers are not believed, and a hung replica is silent and never offline', async () => {
@@ -41,13 +46,21 @@ describe.skipIf(!hasNats())('NATS', () => {
     const { untilWell, untilSeen } = await watch({ engine: 'nats', endpoints, tls: null, auth: null })
     for (let count = 0; count < 30; count += 1) await cluster.request('orders')
     const well = await untilWell()
-    expect(well.moment.observations.flatMap(({ groups }) => groups).filter(({ role, peers }) => role !== 'leader' && peers.length > 0)).toEqual([])
+    expect(
+      well.moment.observations
+        .flatMap(({ groups }) => groups)
+        .filter(({ role, peers }) => role !== 'leader' && peers.length > 0),
+    ).toEqual([])
     expect((await runHere('observe', `nats://${endpoints[0]}`)).stdout).toContain('has not found 2 of the servers')
 
     const { leader } = (await cluster.request('$JS.API.STREAM.INFO.ORDERS')).cluster ?? {}
     const replica = NAMES.find((name) => name !== leader) ?? ''
     cluster.servers.pause(replica)
-    await untilSeen('the leader misses the replica', ({ moment }) => moment.observations.some(({ groups }) => groups.some(({ peers }) => peers.some(({ id, flow }) => id === replica && flow === 'silent'))))
+    await untilSeen('the leader misses the replica', ({ moment }) =>
+      moment.observations.some(({ groups }) =>
+        groups.some(({ peers }) => peers.some(({ id, flow }) => id === replica && flow === 'silent')),
+      ),
+    )
     cluster.servers.resume(replica)
     await untilWell()
   })
@@ -58,17 +71,28 @@ describe.skipIf(!hasNats())('NATS', () => {
     await untilWell()
     await cluster.servers.kill('n3')
     cluster.run('n3', { alone: true })
-    await untilSeen('n3 answers and does not count', (seen) => isShort(seen) && seen.moment.observations.every(({ reachability }) => reachability === 'ok'))
+    await untilSeen(
+      'n3 answers and does not count',
+      (seen) => isShort(seen) && seen.moment.observations.every(({ reachability }) => reachability === 'ok'),
+    )
     await cluster.servers.kill('n3')
     cluster.run('n3')
     await untilWell()
 
     await cluster.servers.kill('n3')
     await cluster.request('$JS.API.SERVER.REMOVE', { peer: 'n3' }, { user: ADMIN })
-    const metaVoters = (count: number) => ({ derivation }: Seen) => derivation.groups.some(({ groupId, state, margin }) => groupId === 'meta' && state === 'quorate' && margin.voters === count)
+    const metaVoters =
+      (count: number) =>
+      ({ derivation }: Seen) =>
+        derivation.groups.some(
+          ({ groupId, state, margin }) => groupId === 'meta' && state === 'quorate' && margin.voters === count,
+        )
     await untilSeen('the meta group has two voters', metaVoters(2))
     cluster.run('n3')
-    await untilSeen('n3 has rejoined, or has switched JetStream off', (seen) => metaVoters(3)(seen) || seen.derivation.issues.some(({ code }) => code === 'nats.jetstream-off'))
+    await untilSeen(
+      'n3 has rejoined, or has switched JetStream off',
+      (seen) => metaVoters(3)(seen) || seen.derivation.issues.some(({ code }) => code === 'nats.jetstream-off'),
+    )
 
     await Promise.all([cluster.servers.kill('n2'), cluster.servers.kill('n3')])
     await untilSeen('no quorum', ({ derivation }) => derivation.state === 'no-quorum')
@@ -79,14 +103,35 @@ describe.skipIf(!hasNats())('NATS', () => {
     onTestFinished(() => servers.close())
     const [secure = 0, https = 0, http = 0] = await freePorts(3)
     const plain = http - 4_000
-    const start = (name: string, ...lines: string[]) => servers.start(name, ['nats-server', '-c', servers.file(`${name}.conf`, [`server_name: ${name}`, `jetstream { store_dir: "${servers.folder(name)}" }`, ...lines].join('\n'))])
+    const start = (name: string, ...lines: string[]) =>
+      servers.start(name, [
+        'nats-server',
+        '-c',
+        servers.file(
+          `${name}.conf`,
+          [`server_name: ${name}`, `jetstream { store_dir: "${servers.folder(name)}" }`, ...lines].join('\n'),
+        ),
+      ])
     start('plain', `listen: 127.0.0.1:${plain}`, `http: 127.0.0.1:${http}`)
-    start('secure', `listen: 127.0.0.1:${secure}`, `https: 127.0.0.1:${https}`, `tls { cert_file: "${files.serverCertificate}", key_file: "${files.serverKey}" }`,
-      `accounts { $SYS { users: [{ user: ${MONITOR.user}, password: "${MONITOR.password}" }] } }`)
-    await until('both servers', PATIENCE_MS, () => ['plain', 'secure'].every((name) => servers.logOf(name).includes('Server is ready')))
+    start(
+      'secure',
+      `listen: 127.0.0.1:${secure}`,
+      `https: 127.0.0.1:${https}`,
+      `tls { cert_file: "${files.serverCertificate}", key_file: "${files.serverKey}" }`,
+      `accounts { $SYS { users: [{ user: ${MONITOR.user}, password: "${MONITOR.password}" }] } }`,
+    )
+    await until('both servers', PATIENCE_MS, () =>
+      ['plain', 'secure'].every((name) => servers.logOf(name).includes('Server is ready')),
+    )
     const tls = { ca: readFileSync(files.ca, 'utf8'), certificate: null, key: null, serverName: null }
-    const at = (port: number, more: Partial<Target> = {}) => probe({ engine: 'nats', endpoints: [`127.0.0.1:${port}`], tls: null, auth: null, ...more })
-    expect([await at(secure, { tls, auth: MONITOR }), await at(https, { tls }), await at(plain), await at(http)]).toEqual(['', '', '', ''])
+    const at = (port: number, more: Partial<Target> = {}) =>
+      probe({ engine: 'nats', endpoints: [`127.0.0.1:${port}`], tls: null, auth: null, ...more })
+    expect([
+      await at(secure, { tls, auth: MONITOR }),
+      await at(https, { tls }),
+      await at(plain),
+      await at(http),
+    ]).toEqual(['', '', '', ''])
     for (const port of [secure, https]) {
       expect(await at(port, { auth: MONITOR })).toContain('expects TLS')
       expect(await at(port, { tls: { ...tls, ca: null }, auth: MONITOR })).toContain('The certificate of')

@@ -16,7 +16,8 @@ import { run } from '../../integration/support/quorate'
 
 const WRITE = `insert into notes select repeat('x', 100) from generate_series(1, 1000)`
 const issuesIn = ({ derivation }: Seen): string[] => derivation.issues.map(({ sentence }) => inWords(sentence))
-const untilIssue = (watched: Watched, text: RegExp) => watched.untilSeen(`the issue ${text.source}`, (seen) => issuesIn(seen).some((each) => text.test(each)))
+const untilIssue = (watched: Watched, text: RegExp) =>
+  watched.untilSeen(`the issue ${text.source}`, (seen) => issuesIn(seen).some((each) => text.test(each)))
 
 async function started(options?: Parameters<typeof PostgresCluster.start>[0]): Promise<PostgresCluster> {
   const cluster = await PostgresCluster.start(options)
@@ -32,29 +33,55 @@ async function refusal(target: Target): Promise<string> {
 
 const story = test.skipIf(!installed('postgresql openssl', program('postgres'), 'openssl'))
 
-story('standbys without names or slots are told apart, and a server is one member under two addresses and after a restart', async () => {
-  const cluster = await started({ isPlain: true })
-  const watched = await watch({ ...cluster.target(), endpoints: [...cluster.target().endpoints, `127.0.0.2:${cluster.port('p1')}`] })
-  const { moment } = await watched.untilSaid(/2 standbys follow; can lose 2\. Failover is manual\.$/)
-  await cluster.sql('p2', 'select pg_wal_replay_pause()')
-  await cluster.sql('p1', WRITE)
-  const { derivation } = await watched.untilSeen('one standby behind', ({ derivation: { lag } }) => lag.some(({ bytes }) => bytes === 0n) && lag.some(({ bytes }) => !isUnknown(bytes) && bytes > 100_000n))
-  expect(derivation.lag.find(({ bytes }) => bytes !== 0n)?.name).toContain(`:${cluster.port('p2')}`)
-  await untilIssue(watched, /has paused its replay/)
+story(
+  'standbys without names or slots are told apart, and a server is one member under two addresses and after a restart',
+  async () => {
+    const cluster = await started({ isPlain: true })
+    const watched = await watch({
+      ...cluster.target(),
+      endpoints: [...cluster.target().endpoints, `127.0.0.2:${cluster.port('p1')}`],
+    })
+    const { moment } = await watched.untilSaid(/2 standbys follow; can lose 2\. Failover is manual\.$/)
+    await cluster.sql('p2', 'select pg_wal_replay_pause()')
+    await cluster.sql('p1', WRITE)
+    const { derivation } = await watched.untilSeen(
+      'one standby behind',
+      ({ derivation: { lag } }) =>
+        lag.some(({ bytes }) => bytes === 0n) && lag.some(({ bytes }) => !isUnknown(bytes) && bytes > 100_000n),
+    )
+    expect(derivation.lag.find(({ bytes }) => bytes !== 0n)?.name).toContain(`:${cluster.port('p2')}`)
+    await untilIssue(watched, /has paused its replay/)
 
-  await cluster.servers.kill('p2')
-  await watched.untilSaid(/refus/)
-  cluster.servers.restart('p2')
-  await cluster.untilTrue('p2', 'true')
-  await cluster.set('p3', { primary_conninfo: cluster.conninfo('p2') })
-  const cascaded = await watched.untilSeen('p3 behind p2', ({ derivation: { lag, state } }) => state === 'quorate' && lag.length === 2 && new Set(lag.map(({ by }) => by)).size === 2)
-  expect(cascaded.moment.expected).toEqual(moment.expected)
-})
+    await cluster.servers.kill('p2')
+    await watched.untilSaid(/refus/)
+    cluster.servers.restart('p2')
+    await cluster.untilTrue('p2', 'true')
+    await cluster.set('p3', { primary_conninfo: cluster.conninfo('p2') })
+    const cascaded = await watched.untilSeen(
+      'p3 behind p2',
+      ({ derivation: { lag, state } }) =>
+        state === 'quorate' && lag.length === 2 && new Set(lag.map(({ by }) => by)).size === 2,
+    )
+    expect(cascaded.moment.expected).toEqual(moment.expected)
+  },
+)
 
 story('synchronous standbys hang, are cut off, and leave their slots behind', async () => {
   const cluster = await started()
-  const { stdout, code } = await run('observe', `postgres://${cluster.endpoint('p2')},${cluster.endpoint('p3')}`, '--user', MONITOR.user, '--password-file', cluster.servers.file('password', MONITOR.password), '--timeout', '20000')
-  expect([code, stdout]).toEqual([0, expect.stringMatching(/p3 .* standby +p1 +timeline 1 +0\/[0-9A-F]+ .*each commit waits for it.*Slots/s)])
+  const { stdout, code } = await run(
+    'observe',
+    `postgres://${cluster.endpoint('p2')},${cluster.endpoint('p3')}`,
+    '--user',
+    MONITOR.user,
+    '--password-file',
+    cluster.servers.file('password', MONITOR.password),
+    '--timeout',
+    '20000',
+  )
+  expect([code, stdout]).toEqual([
+    0,
+    expect.stringMatching(/p3 .* standby +p1 +timeline 1 +0\/[0-9A-F]+ .*each commit waits for it.*Slots/s),
+  ])
   const watched = await watch(cluster.target())
   await watched.untilSaid(/2 standbys follow/)
 
@@ -69,7 +96,9 @@ story('synchronous standbys hang, are cut off, and leave their slots behind', as
 
   await cluster.set('p3', { primary_conninfo: 'host=127.0.0.1 port=1' })
   await watched.untilSaid(/^Writes have stopped.*0 can confirm/)
-  await watched.untilSeen('p3 cut off', ({ derivation }) => derivation.issues.some((issue) => issue.code === 'standby-astray'))
+  await watched.untilSeen('p3 cut off', ({ derivation }) =>
+    derivation.issues.some((issue) => issue.code === 'standby-astray'),
+  )
   await cluster.set('p1', { synchronous_commit: 'local', max_slot_wal_keep_size: '1MB' })
   await untilIssue(watched, /commits do not wait: synchronous_commit is local/)
   await cluster.sql('p1', ...Array.from({ length: 4 }, () => [WRITE, 'select pg_switch_wal()']).flat())
@@ -91,7 +120,9 @@ story('after a promotion the old primary goes on writing, and then cannot follow
   await watched.untilSaid(/2 standbys follow/)
   await cluster.sql('p2', 'select pg_promote()')
   await cluster.sql('p1', WRITE)
-  await watched.untilSaid(/p1, p2 each take writes as primary\. p1 is still in timeline 1, which timeline 2 has replaced/)
+  await watched.untilSaid(
+    /p1, p2 each take writes as primary\. p1 is still in timeline 1, which timeline 2 has replaced/,
+  )
   await untilIssue(watched, /^Commits of p2 wait for no standby.*p1: FIRST 1 \(p2, p3\)/)
   await untilIssue(watched, /^p3 is left behind in timeline 1/)
 
@@ -101,7 +132,9 @@ story('after a promotion the old primary goes on writing, and then cannot follow
   cluster.servers.file('p1/standby.signal', '')
   cluster.servers.restart('p1')
   await untilIssue(watched, /^p1 is left behind in timeline 1; p2 writes in timeline 2/)
-  const seen = await watched.untilSeen('p1 at the door of p2', ({ derivation }) => derivation.lag.some(({ name, flow }) => name === 'p1' && flow === 'startup'))
+  const seen = await watched.untilSeen('p1 at the door of p2', ({ derivation }) =>
+    derivation.lag.some(({ name, flow }) => name === 'p1' && flow === 'startup'),
+  )
   expect(seen.derivation.lag.map(({ bytes }) => isUnknown(bytes))).toEqual([true, true])
 })
 
@@ -109,25 +142,61 @@ story('whatever keeps Quorate out is said, with what to do', async () => {
   const cluster = await started()
   const target = cluster.target('p1')
   const as = (user: string): Target => ({ ...target, auth: { user, password: MONITOR.password } })
-  const tls = (more: Partial<NonNullable<Target['tls']>>): Target => ({ ...target, tls: { ca: null, certificate: null, key: null, serverName: null, ...more } })
-  const untilRefusal = (tried: Target, text: RegExp) => expect.poll(() => refusal(tried), { timeout: 60_000, interval: 200 }).toMatch(text)
-  onTestFinished(() => { vi.unstubAllEnvs() })
+  const tls = (more: Partial<NonNullable<Target['tls']>>): Target => ({
+    ...target,
+    tls: { ca: null, certificate: null, key: null, serverName: null, ...more },
+  })
+  const untilRefusal = (tried: Target, text: RegExp) =>
+    expect.poll(() => refusal(tried), { timeout: 60_000, interval: 200 }).toMatch(text)
+  onTestFinished(() => {
+    vi.unstubAllEnvs()
+  })
   const pgpass = cluster.servers.file('pgpass', `*:*:*:*:${MONITOR.password}`)
-  for (const [name, value] of Object.entries({ PGPASSWORD: MONITOR.password, PGPASSFILE: pgpass, PGDATABASE: 'none', PGSSLMODE: 'require', PGOPTIONS: '-c none', PGREPLICATION: 'true', PGSSLNEGOTIATION: 'direct' })) vi.stubEnv(name, value)
+  for (const [name, value] of Object.entries({
+    PGPASSWORD: MONITOR.password,
+    PGPASSFILE: pgpass,
+    PGDATABASE: 'none',
+    PGSSLMODE: 'require',
+    PGOPTIONS: '-c none',
+    PGREPLICATION: 'true',
+    PGSSLNEGOTIATION: 'direct',
+  }))
+    vi.stubEnv(name, value)
 
   await untilRefusal(target, /^none$/)
-  await untilRefusal({ ...target, auth: { user: MONITOR.user, password: '' } }, /^auth-failed: .* asks for a user and a password/)
-  await untilRefusal({ ...target, auth: { user: MONITOR.user, password: 'wrong' } }, /^auth-failed: .* does not accept the user name or the password/)
+  await untilRefusal(
+    { ...target, auth: { user: MONITOR.user, password: '' } },
+    /^auth-failed: .* asks for a user and a password/,
+  )
+  await untilRefusal(
+    { ...target, auth: { user: MONITOR.user, password: 'wrong' } },
+    /^auth-failed: .* does not accept the user name or the password/,
+  )
   await untilRefusal({ ...target, options: { database: 'shop' } }, /has no database shop/)
-  await cluster.sql('p1', `create role "App" login password '${MONITOR.password}'`, 'create database shop', 'revoke connect on database shop from public')
+  await cluster.sql(
+    'p1',
+    `create role "App" login password '${MONITOR.password}'`,
+    'create database shop',
+    'revoke connect on database shop from public',
+  )
   await untilRefusal(as('App'), /^no-rights: .*GRANT pg_monitor TO "App";$/)
-  await untilRefusal({ ...target, options: { database: 'shop' } }, /^no-rights: .*GRANT CONNECT ON DATABASE shop TO quorate;$/)
+  await untilRefusal(
+    { ...target, options: { database: 'shop' } },
+    /^no-rights: .*GRANT CONNECT ON DATABASE shop TO quorate;$/,
+  )
   await untilRefusal(tls({ verify: 'none' }), /^tls-failed: .* does not speak TLS/)
 
   const files = makeCertificates(path.join(cluster.servers.directory, 'pki'))
   const own = (name: string, file: string): string => cluster.servers.file(name, readFileSync(file, 'utf8'))
-  cluster.servers.file('p1/pg_hba.conf', 'local all all trust\nhost all "App" 127.0.0.0/8 password\nhostssl all all 127.0.0.0/8 password\n')
-  await cluster.set('p1', { ssl_cert_file: own('server.pem', files.serverCertificate), ssl_key_file: own('server.key', files.serverKey), ssl: 'on' })
+  cluster.servers.file(
+    'p1/pg_hba.conf',
+    'local all all trust\nhost all "App" 127.0.0.0/8 password\nhostssl all all 127.0.0.0/8 password\n',
+  )
+  await cluster.set('p1', {
+    ssl_cert_file: own('server.pem', files.serverCertificate),
+    ssl_key_file: own('server.key', files.serverKey),
+    ssl: 'on',
+  })
   await untilRefusal(target, /^tls-failed: .* expects TLS.*sslmode=verify-full/)
   await untilRefusal(as('App'), /asks for the password in clear text/)
   await untilRefusal(tls({ verify: 'none' }), /asks for the password in clear text/)
@@ -139,39 +208,61 @@ story('whatever keeps Quorate out is said, with what to do', async () => {
   await untilRefusal(tls({ ca: files.ca, serverName: 'other.test', verify: 'ca' }), /^none$/)
 })
 
-story("the canary's write is confirmed, refused or blocked, and a missing grant or a standby is none of these", async () => {
-  const cluster = await started({ standbys: 1 })
-  await cluster.sql('p1', ...CREATE_CANARY)
-  async function opened(name: 'p1' | 'p2') {
-    const connection = await openCanary({ endpoint: cluster.endpoint(name) }, { tls: null, tunnel: null, auth: CANARY })
-    onTestFinished(() => { connection.close() })
-    return connection
-  }
-  const canary = await opened('p1')
-  expect([await canary.write(), await canary.write(), await cluster.sql('p1', 'select count(*) from quorate_canary')]).toEqual([null, null, '1'])
-  await cluster.untilTrue('p2', 'count(*) = 1 from quorate_canary')
-  await expect((await opened('p2')).write()).rejects.toThrow('is a standby')
+story(
+  "the canary's write is confirmed, refused or blocked, and a missing grant or a standby is none of these",
+  async () => {
+    const cluster = await started({ standbys: 1 })
+    await cluster.sql('p1', ...CREATE_CANARY)
+    async function opened(name: 'p1' | 'p2') {
+      const connection = await openCanary(
+        { endpoint: cluster.endpoint(name) },
+        { tls: null, tunnel: null, auth: CANARY },
+      )
+      onTestFinished(() => {
+        connection.close()
+      })
+      return connection
+    }
+    const canary = await opened('p1')
+    expect([
+      await canary.write(),
+      await canary.write(),
+      await cluster.sql('p1', 'select count(*) from quorate_canary'),
+    ]).toEqual([null, null, '1'])
+    await cluster.untilTrue('p2', 'count(*) = 1 from quorate_canary')
+    await expect((await opened('p2')).write()).rejects.toThrow('is a standby')
 
-  await cluster.sql('p1', `alter role ${CANARY.user} set default_transaction_read_only = on`)
-  const readOnly = await opened('p1')
-  expect(await readOnly.write()).toMatch(/read-only transaction/)
-  await cluster.sql('p1', `alter role ${CANARY.user} reset all`)
-  expect(await readOnly.write()).toBeNull()
+    await cluster.sql('p1', `alter role ${CANARY.user} set default_transaction_read_only = on`)
+    const readOnly = await opened('p1')
+    expect(await readOnly.write()).toMatch(/read-only transaction/)
+    await cluster.sql('p1', `alter role ${CANARY.user} reset all`)
+    expect(await readOnly.write()).toBeNull()
 
-  cluster.servers.pause('p2')
-  const blocked = canary.write()
-  await cluster.untilTrue('p1', `count(*) = 1 from pg_stat_activity where wait_event = 'SyncRep' and usename = '${CANARY.user}'`)
-  cluster.servers.resume('p2')
-  expect(await blocked).toBeNull()
+    cluster.servers.pause('p2')
+    const blocked = canary.write()
+    await cluster.untilTrue(
+      'p1',
+      `count(*) = 1 from pg_stat_activity where wait_event = 'SyncRep' and usename = '${CANARY.user}'`,
+    )
+    cluster.servers.resume('p2')
+    expect(await blocked).toBeNull()
 
-  await cluster.sql('p1', `revoke update on quorate_canary from ${CANARY.user}`)
-  await expect(canary.write()).rejects.toThrow('permission denied')
-})
+    await cluster.sql('p1', `revoke update on quorate_canary from ${CANARY.user}`)
+    await expect(canary.write()).rejects.toThrow('permission denied')
+  },
+)
 
 story('a look at the one address that was given, while that server is down, claims no outage', async () => {
   const cluster = await started()
   await cluster.servers.kill('p1')
-  const { stdout, stderr } = await run('observe', `postgres://${cluster.endpoint('p1')}`, '--user', MONITOR.user, '--password-file', cluster.servers.file('password', MONITOR.password))
+  const { stdout, stderr } = await run(
+    'observe',
+    `postgres://${cluster.endpoint('p1')}`,
+    '--user',
+    MONITOR.user,
+    '--password-file',
+    cluster.servers.file('password', MONITOR.password),
+  )
   expect(stdout + stderr).toMatch(/give the address of another member/i)
   expect(stdout + stderr).not.toMatch(/Writes have stopped|Quorum lost/)
 })

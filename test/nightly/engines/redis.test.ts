@@ -8,7 +8,17 @@ import { CANARY } from '../../../src/main/console/engines/redis/description'
 import { RedisCluster } from '../../integration/engines/support/redis-cluster'
 import { codesIn, groupAt, idAt, labelOf, saidAt } from '../../integration/engines/support/redis-seen'
 import { RedisSentinel } from '../../integration/engines/support/redis-sentinel'
-import { ADMIN_PASSWORD, freeNames, LENIENT_MS, MONITOR, monitorOf, portOf, redisInstalled, RedisServers, targetAt } from '../../integration/engines/support/redis-servers'
+import {
+  ADMIN_PASSWORD,
+  freeNames,
+  LENIENT_MS,
+  MONITOR,
+  monitorOf,
+  portOf,
+  redisInstalled,
+  RedisServers,
+  targetAt,
+} from '../../integration/engines/support/redis-servers'
 import { Relays } from '../../integration/engines/support/relays'
 import { watch } from '../../integration/engines/support/watched'
 import { runHere } from '../../integration/support/command-here'
@@ -44,7 +54,9 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     const untilAllHold = async (): Promise<void> => {
       await redis.untilAll([replica], /master_link_status:up/, 'info', 'replication')
       const id = await redis.field(primary, 'master_replid')
-      await watched.untilSeen('the replication id', ({ moment }) => moment.observations.every(({ extras }) => extras['master_replid'] === id))
+      await watched.untilSeen('the replication id', ({ moment }) =>
+        moment.observations.every(({ extras }) => extras['master_replid'] === id),
+      )
     }
     const restartAll = async (): Promise<void> => {
       for (const name of names) await redis.kill(name)
@@ -91,9 +103,15 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
     const watched = await watch(targetAt(primary))
     await redis.cli(primary, 'set', 'a', 'b')
     expect(saidAt(await watched.untilWell(), primary)?.isSwitchingOver).toBeUndefined()
-    const [lineage, offset] = [await redis.field(primary, 'master_replid'), await redis.field(primary, 'master_repl_offset')]
+    const [lineage, offset] = [
+      await redis.field(primary, 'master_replid'),
+      await redis.field(primary, 'master_repl_offset'),
+    ]
     await redis.cli(primary, 'failover', 'to', '127.0.0.1', portOf(replica))
-    const seen = await watched.untilSeen('the switchover', (each) => groupAt(each, replica)?.role === 'primary' && groupAt(each, primary)?.role === 'replica')
+    const seen = await watched.untilSeen(
+      'the switchover',
+      (each) => groupAt(each, replica)?.role === 'primary' && groupAt(each, primary)?.role === 'replica',
+    )
     expect(saidAt(seen, primary)?.isSwitchingOver).toBe(true)
     expect(groupAt(seen, replica)?.forkedAt?.lineage).toBe(lineage)
     expect(groupAt(seen, replica)?.forkedAt?.value).toBeGreaterThanOrEqual(BigInt(offset))
@@ -102,9 +120,13 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
   test('the canary is confirmed, refused, blocked, and not allowed', async () => {
     const { redis, primary, replica } = await replicated()
     const auth = { user: 'quorate-canary', password: MONITOR.password }
-    for (const name of [primary, replica]) await redis.cli(name, 'acl', 'setuser', ...monitorOf('Canary').split(' ').slice(1))
+    for (const name of [primary, replica])
+      await redis.cli(name, 'acl', 'setuser', ...monitorOf('Canary').split(' ').slice(1))
     const canaryAt = async (endpoint: string, password = auth.password) => {
-      const canary = await openCanary({ endpoint, clientAddress: endpoint }, { tls: null, auth: { ...auth, password }, tunnel: null })
+      const canary = await openCanary(
+        { endpoint, clientAddress: endpoint },
+        { tls: null, auth: { ...auth, password }, tunnel: null },
+      )
       onTestFinished(() => canary.close())
       return canary
     }
@@ -131,7 +153,9 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
   test('wrong passwords and missing rights', async () => {
     const { redis, primary } = await replicated()
     expect(await refusalOf(targetAt(primary, { auth: null }))).toContain('asks for a user and a password')
-    expect(await refusalOf(targetAt(primary, { auth: { ...MONITOR, password: 'wrong' } }))).toContain('does not accept the user name or the password')
+    expect(await refusalOf(targetAt(primary, { auth: { ...MONITOR, password: 'wrong' } }))).toContain(
+      'does not accept the user name or the password',
+    )
     expect(await refusalOf(targetAt(primary, { auth: { user: 'default', password: ADMIN_PASSWORD } }))).toBe('attached')
     await redis.cli(primary, 'acl', 'setuser', MONITOR.user, '-info')
     const refusal = await refusalOf(targetAt(primary))
@@ -143,13 +167,23 @@ describe.skipIf(!redisInstalled())('Redis with plain replication', () => {
   test('TLS with a client certificate, against a plain port, and the reverse', async () => {
     const [redis, [plain = '', secure = '']] = [closing(new RedisServers()), await freeNames(2)]
     const files = makeCertificates(redis.folder('tls'))
-    redis.launch(plain, 'redis-server', [monitorOf('Server'), `tls-port ${portOf(secure)}`, `tls-cert-file ${files.serverCertificate}`, `tls-key-file ${files.serverKey}`, `tls-ca-cert-file ${files.ca}`])
+    redis.launch(plain, 'redis-server', [
+      monitorOf('Server'),
+      `tls-port ${portOf(secure)}`,
+      `tls-cert-file ${files.serverCertificate}`,
+      `tls-key-file ${files.serverKey}`,
+      `tls-ca-cert-file ${files.ca}`,
+    ])
     await redis.untilAll([plain], /PONG/, 'ping')
     const tls = { ca: files.ca, certificate: files.clientCertificate, key: files.clientKey, serverName: null }
     expect(await refusalOf(targetAt(secure))).toContain(`expects TLS. Attach it with TLS (rediss://${secure})`)
     expect(await refusalOf(targetAt(plain, { tls }))).toContain('does not speak TLS')
-    expect(await refusalOf(targetAt(secure, { tls: { ...tls, certificate: null, key: null } }))).toContain('asks for a client certificate')
-    expect(await refusalOf(targetAt(secure, { tls: { ...tls, serverName: 'other.test' } }))).toContain('is for another name')
+    expect(await refusalOf(targetAt(secure, { tls: { ...tls, certificate: null, key: null } }))).toContain(
+      'asks for a client certificate',
+    )
+    expect(await refusalOf(targetAt(secure, { tls: { ...tls, serverName: 'other.test' } }))).toContain(
+      'is for another name',
+    )
     const seen = await (await watch(targetAt(secure, { tls }))).untilWell()
     expect(saidAt(seen, secure)?.vitals?.['certificate-ends-at']).toBeGreaterThan(Date.now())
   })
@@ -163,8 +197,21 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     await watched.untilSaid(/ leads \(epoch 0\)\. 2 standbys follow.* 3 of 3 watchers agree/)
 
     await redis.cli(first, 'sentinel', 'set', 'shop', 'auth-pass', 'stale', 'down-after-milliseconds', '1500')
-    await watched.untilSeen('the cut', (seen) => seen.derivation.issues.some(({ code, nodeId }) => code === 'redis.seen-as-down' && nodeId === idAt(seen, primary)))
-    await redis.cli(first, 'sentinel', 'set', 'shop', 'auth-pass', ADMIN_PASSWORD, 'down-after-milliseconds', String(LENIENT_MS))
+    await watched.untilSeen('the cut', (seen) =>
+      seen.derivation.issues.some(
+        ({ code, nodeId }) => code === 'redis.seen-as-down' && nodeId === idAt(seen, primary),
+      ),
+    )
+    await redis.cli(
+      first,
+      'sentinel',
+      'set',
+      'shop',
+      'auth-pass',
+      ADMIN_PASSWORD,
+      'down-after-milliseconds',
+      String(LENIENT_MS),
+    )
     await watched.untilSeen('the cut to heal', (seen) => codesIn(seen).length === 0)
 
     // The others are silent, so that the sentinel does not find them again before the console has looked.
@@ -219,13 +266,29 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     const redis = closing(await RedisSentinel.start())
     const [primary = '', sentinel = ''] = [redis.data[0], redis.sentinels[0]]
     const heard: string[] = []
-    const stranger = createServer((socket) => socket.on('error', () => undefined).on('data', (part) => heard.push(String(part)) && socket.write('-NOAUTH Authentication required.\r\n')))
+    const stranger = createServer((socket) =>
+      socket
+        .on('error', () => undefined)
+        .on('data', (part) => heard.push(String(part)) && socket.write('-NOAUTH Authentication required.\r\n')),
+    )
     await once(stranger.listen(0, '127.0.0.2'), 'listening')
     onTestFinished(() => void stranger.close())
     const { port } = stranger.address() as AddressInfo
-    await redis.cli(primary, 'publish', '__sentinel__:hello', `127.0.0.2,${port},${'e'.repeat(40)},0,shop,127.0.0.1,${portOf(primary)},0`)
+    await redis.cli(
+      primary,
+      'publish',
+      '__sentinel__:hello',
+      `127.0.0.2,${port},${'e'.repeat(40)},0,shop,127.0.0.1,${portOf(primary)},0`,
+    )
     await redis.untilAll([sentinel], /127\.0\.0\.2/, 'sentinel', 'sentinels', 'shop')
-    const { stdout } = await runHere('observe', `redis://${sentinel}`, '--user', MONITOR.user, '--password-file', redis.file('password', MONITOR.password))
+    const { stdout } = await runHere(
+      'observe',
+      `redis://${sentinel}`,
+      '--user',
+      MONITOR.user,
+      '--password-file',
+      redis.file('password', MONITOR.password),
+    )
     expect(stdout).toContain(`127.0.0.2:${port} asks for a password, and got none`)
     expect(heard.join()).not.toContain(MONITOR.password)
   })
@@ -235,25 +298,54 @@ describe.skipIf(!redisInstalled())('Redis with Sentinel', () => {
     const [[cache = ''], [sentinel = '', open = '']] = [await freeNames(1), redis.sentinels]
     await redis.replicate([cache])
     await redis.cli(sentinel, 'sentinel', 'monitor', 'cache', '127.0.0.1', portOf(cache), '1')
-    expect(await refusalOf(redis.target())).toMatch(/watches several primaries\. Add \?master=NAME .*(cache, shop|shop, cache)/)
-    expect(await refusalOf(targetAt(sentinel, { options: { master: 'none' } }))).toContain('watches no primary called none')
+    expect(await refusalOf(redis.target())).toMatch(
+      /watches several primaries\. Add \?master=NAME .*(cache, shop|shop, cache)/,
+    )
+    expect(await refusalOf(targetAt(sentinel, { options: { master: 'none' } }))).toContain(
+      'watches no primary called none',
+    )
 
     for (const name of redis.sentinels) await redis.cli(name, 'acl', 'deluser', MONITOR.user)
     await redis.cli(open, 'acl', 'setuser', 'default', 'nopass')
-    const observed = (...more: string[]) => runHere('observe', `redis://${redis.data[0] ?? ''}`, '--user', MONITOR.user, '--password-file', redis.file('first', MONITOR.password), ...more)
+    const observed = (...more: string[]) =>
+      runHere(
+        'observe',
+        `redis://${redis.data[0] ?? ''}`,
+        '--user',
+        MONITOR.user,
+        '--password-file',
+        redis.file('first', MONITOR.password),
+        ...more,
+      )
     expect((await observed()).stdout).toMatch(/reject the credentials/)
-    expect((await observed('--second-password-file', redis.file('second', ADMIN_PASSWORD))).stdout).toMatch(/3 of 3 watchers\s+agree/)
+    expect((await observed('--second-password-file', redis.file('second', ADMIN_PASSWORD))).stdout).toMatch(
+      /3 of 3 watchers\s+agree/,
+    )
 
     const auth = { ...MONITOR, secondPassword: ADMIN_PASSWORD }
     const { engines, disk } = testDomain()
-    const { id } = value(await engines.handlers['engines.attach']({ name: 'Shop', target: targetAt(sentinel, { auth, options: { master: 'shop' } }) }))
-    value(await engines.handlers['engines.attach']({ name: 'Cache', target: targetAt(sentinel, { auth, options: { master: 'cache' } }) }))
+    const { id } = value(
+      await engines.handlers['engines.attach']({
+        name: 'Shop',
+        target: targetAt(sentinel, { auth, options: { master: 'shop' } }),
+      }),
+    )
+    value(
+      await engines.handlers['engines.attach']({
+        name: 'Cache',
+        target: targetAt(sentinel, { auth, options: { master: 'cache' } }),
+      }),
+    )
     engines.close()
     expect(JSON.stringify(disk)).not.toContain(ADMIN_PASSWORD)
     const { engines: restarted } = testDomain(TEST_SECRET_STORE, disk)
     onTestFinished(() => restarted.close())
     await restarted.resume()
-    await expect.poll(async () => (await restarted.observeAll(id)).map(({ reachability }) => reachability), { timeout: LENIENT_MS }).toEqual(Array(6).fill('ok'))
+    await expect
+      .poll(async () => (await restarted.observeAll(id)).map(({ reachability }) => reachability), {
+        timeout: LENIENT_MS,
+      })
+      .toEqual(Array(6).fill('ok'))
   })
 })
 
@@ -264,12 +356,17 @@ describe.skipIf(!redisInstalled())('Redis Cluster', () => {
     const watched = await watch(redis.target())
     await watched.untilWell()
     await redis.breakOne()
-    await watched.untilSeen('the new primary', (seen) => groupAt(seen, successor)?.role === 'primary' && seen.sentence.startsWith('Writes go on.'))
+    await watched.untilSeen(
+      'the new primary',
+      (seen) => groupAt(seen, successor)?.role === 'primary' && seen.sentence.startsWith('Writes go on.'),
+    )
     redis.restart(primary)
     expect(groupAt(await watched.untilWell(), primary)).toMatchObject({ groupId: 'shard-1', role: 'replica' })
 
     for (const name of [second, third]) redis.pause(name)
-    const alone = await watched.untilSeen('no majority', (seen) => ['redis.no-majority', 'redis.cluster-down'].every((code) => codesIn(seen).includes(code)))
+    const alone = await watched.untilSeen('no majority', (seen) =>
+      ['redis.no-majority', 'redis.cluster-down'].every((code) => codesIn(seen).includes(code)),
+    )
     expect(alone.sentence).toMatch(/^Writes have stopped/)
     for (const name of [second, third]) redis.resume(name)
     await watched.untilWell()
@@ -294,8 +391,23 @@ describe.skipIf(!redisInstalled())('Redis Cluster', () => {
     await redis.cli(first, 'cluster', 'setslot', '0', 'migrating', thirdId)
     await watched.untilSeen('the migration', (seen) => codesIn(seen).includes('redis.slots-moving'))
     await redis.cli(first, 'cluster', 'setslot', '0', 'stable')
-    await redis.cli(first, '--cluster', 'reshard', first, '--cluster-from', firstId, '--cluster-to', thirdId, '--cluster-slots', '10', '--cluster-yes')
-    const moved = await watched.untilSeen('the new slots', (seen) => saidAt(seen, third)?.extras['slots'] === '0-9 10923-16383')
+    await redis.cli(
+      first,
+      '--cluster',
+      'reshard',
+      first,
+      '--cluster-from',
+      firstId,
+      '--cluster-to',
+      thirdId,
+      '--cluster-slots',
+      '10',
+      '--cluster-yes',
+    )
+    const moved = await watched.untilSeen(
+      'the new slots',
+      (seen) => saidAt(seen, third)?.extras['slots'] === '0-9 10923-16383',
+    )
     expect(redis.primaries.map((name) => groupAt(moved, name)?.groupId)).toEqual(['shard-1', 'shard-2', 'shard-3'])
 
     await redis.cli(first, 'cluster', 'delslotsrange', '10', '5460')

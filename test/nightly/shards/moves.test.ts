@@ -22,12 +22,25 @@ it('the leaders of the configuration group, of the source and of the target are 
   await shop.fill(KEYS)
   const writer = new CountingWriter(await shop.client(), 'ann')
   await writer.start()
-  for (const [victim, action] of [['configuration', 'add'], ['from', 'undo'], ['to', 'add']] as const) {
+  for (const [victim, action] of [
+    ['configuration', 'add'],
+    ['from', 'undo'],
+    ['to', 'add'],
+  ] as const) {
     await shop.narrowLinks()
     const changed = shop.must('shards', 'shop', action)
-    const { groups, moves: [move] } = await shop.untilMoving()
-    const leaderId = await until('a leader', TIMEOUT_MS, async () => (victim === 'configuration'
-      ? (await derivationOf(client, clusterId)).shards?.configuration.leaderId : (await shop.shards()).groups.find(({ id }) => id === move?.[victim])?.leaderId) ?? undefined)
+    const {
+      groups,
+      moves: [move],
+    } = await shop.untilMoving()
+    const leaderId = await until(
+      'a leader',
+      TIMEOUT_MS,
+      async () =>
+        (victim === 'configuration'
+          ? (await derivationOf(client, clusterId)).shards?.configuration.leaderId
+          : (await shop.shards()).groups.find(({ id }) => id === move?.[victim])?.leaderId) ?? undefined,
+    )
     await shop.must('fault', 'kill', leaderId)
     expect(groups).toHaveLength(2)
     expect(await changed).toContain('The change is done.')
@@ -49,17 +62,24 @@ it('45 MB under large writes: the move is taken back while its own keys are over
   const shop = new Shop(temporaryFolder())
   value(await (await startConsole(shop.data)).client.call('sandbox.create', { name: 'shop', nodes: 3, shards: 2 }))
   const { cluster } = await shop.client()
-  const put = (key: string) => operateOnce(cluster, { kind: 'put', key, value: randomBytes(100_000) }, cluster.nowMs() + TIMEOUT_MS)
-  for (let at = 0; at < 450; at += 10) await Promise.all(Array.from({ length: 10 }, (_, more) => put(`{big}${at + more}`)))
+  const put = (key: string) =>
+    operateOnce(cluster, { kind: 'put', key, value: randomBytes(100_000) }, cluster.nowMs() + TIMEOUT_MS)
+  for (let at = 0; at < 450; at += 10)
+    await Promise.all(Array.from({ length: 10 }, (_, more) => put(`{big}${at + more}`)))
   let prefix: string | null = '{big}'
-  const writers = Array.from({ length: 8 }, async () => { while (prefix !== null) expect(await put(`${prefix}${randomInt(450)}`)).toMatchObject({ kind: 'answered' }) })
+  const writers = Array.from({ length: 8 }, async () => {
+    while (prefix !== null) expect(await put(`${prefix}${randomInt(450)}`)).toMatchObject({ kind: 'answered' })
+  })
   const to = ownerIn(await shop.shards(), 'big') === 1 ? '2' : '1'
   const outrun = await shop.cluster('shards', 'shop', 'move', String(slotOf('big')), '--to', to)
   prefix = 'other/'
   const continued = await shop.cluster('shards', 'shop', '--continue')
   prefix = null
   await Promise.all(writers)
-  expect([outrun.stderr, continued.stdout]).toEqual([expect.stringContaining('keys changed faster than they were copied'), expect.stringContaining('The change is done.')])
+  expect([outrun.stderr, continued.stdout]).toEqual([
+    expect.stringContaining('keys changed faster than they were copied'),
+    expect.stringContaining('The change is done.'),
+  ])
 })
 
 it('the console of a local cluster is killed: the move goes on at the next start', async () => {
@@ -75,7 +95,9 @@ it('the console of a local cluster is killed: the move goes on at the next start
   expect(await added).toMatchObject({ code: 3, stderr: expect.stringContaining('The members go on') as unknown })
   await first.exit
   await serve()
-  await expect.poll(() => shop.cluster('shards', 'shop'), { timeout: TIMEOUT_MS }).toMatchObject({ stdout: expect.stringMatching(/2 groups[^]*No moves/) as unknown })
+  await expect
+    .poll(() => shop.cluster('shards', 'shop'), { timeout: TIMEOUT_MS })
+    .toMatchObject({ stdout: expect.stringMatching(/2 groups[^]*No moves/) as unknown })
   expect(await shop.lacks(KEYS)).toEqual([])
 })
 
@@ -92,12 +114,17 @@ it.skipIf(!mayHaveHosts())('on hosts a move needs no console, and another consol
   for (const killed of [added.child, first.process]) killed.kill('SIGKILL')
   await first.exit
   // A look starts nothing and changes nothing.
-  await expect.poll(() => shop.shards(), { timeout: TIMEOUT_MS, interval: 2_000 }).toMatchObject({ groups: [{ id: 1 }, { id: 2 }], moves: [] })
+  await expect
+    .poll(() => shop.shards(), { timeout: TIMEOUT_MS, interval: 2_000 })
+    .toMatchObject({ groups: [{ id: 1 }, { id: 2 }], moves: [] })
   await shop.must('shards', 'shop', 'move', '0-1023', '--to', '2')
 
   const other = new Shop(temporaryFolder(), run)
   await other.must('attach', 'host2', '--ssh-config', hosts.config)
   await other.must('shards', 'shop', 'remove', '1')
-  expect([await other.shards(), await other.lacks(KEYS)]).toMatchObject([{ groups: [{ id: 2, slots: ['0-1023'] }] }, []])
+  expect([await other.shards(), await other.lacks(KEYS)]).toMatchObject([
+    { groups: [{ id: 2, slots: ['0-1023'] }] },
+    [],
+  ])
   await other.must('remove', 'shop', '--yes')
 })

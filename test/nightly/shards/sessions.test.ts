@@ -17,15 +17,19 @@ async function openShop(): Promise<Shop> {
   return shop
 }
 
-const moveOn = async (shop: Shop, key: string): Promise<string> => shop.must('shards', 'shop', 'move', String(slotOf(key)), '--to', ownerIn(await shop.shards(), key) === 1 ? '2' : '1')
+const moveOn = async (shop: Shop, key: string): Promise<string> =>
+  shop.must('shards', 'shop', 'move', String(slotOf(key)), '--to', ownerIn(await shop.shards(), key) === 1 ? '2' : '1')
 
 it('a member that has missed a move never gives a session less than it wrote', async () => {
   const shop = await openShop()
-  const get = (...more: readonly string[]) => shop.ask('get', 'cart', '--session', 'ann', '--consistency', 'read-your-writes', ...more)
+  const get = (...more: readonly string[]) =>
+    shop.ask('get', 'cart', '--session', 'ann', '--consistency', 'read-your-writes', ...more)
   expect(await shop.ask('put', 'cart', 'milk', '--session', 'ann', ...PATIENT)).toMatchObject({ code: 0 })
   expect(await get('--member', 'n3', ...PATIENT)).toMatchObject({ value: 'milk', by: 'n3' })
   await shop.must('fault', 'partition', 'n1,n2/n3')
-  await until('the others lead all groups', TIMEOUT_MS, async () => (await shop.shards()).groups.every(({ leaderId }) => leaderId !== null && leaderId !== 'n3'))
+  await until('the others lead all groups', TIMEOUT_MS, async () =>
+    (await shop.shards()).groups.every(({ leaderId }) => leaderId !== null && leaderId !== 'n3'),
+  )
   // The slot leaves, and comes back. All the while n3 takes it to be where it was.
   for (const item of ['eggs', 'rice']) {
     await moveOn(shop, 'cart')
@@ -33,7 +37,9 @@ it('a member that has missed a move never gives a session less than it wrote', a
     expect(await get('--member', 'n3', '--timeout', '2')).not.toHaveProperty('value', expect.any(String))
     expect(await get(...PATIENT)).toMatchObject({ value: item })
   }
-  expect(await shop.ask('get', 'cart', '--consistency', 'eventual', '--member', 'n3', ...PATIENT)).toMatchObject({ value: 'milk' })
+  expect(await shop.ask('get', 'cart', '--consistency', 'eventual', '--member', 'n3', ...PATIENT)).toMatchObject({
+    value: 'milk',
+  })
   await shop.must('fault', 'heal')
   await expect.poll(() => get('--member', 'n3', ...PATIENT), { timeout: TIMEOUT_MS }).toMatchObject({ value: 'rice' })
 })
@@ -54,8 +60,16 @@ it('each addition counts once, while its counter moves back and forth and the le
     const [shards, before] = [await shop.shards(), counts.length]
     const moved = moveOn(shop, 'sales')
     if (isKilling) {
-      await until('the move is in the table', TIMEOUT_MS, async () => (await shop.shards()).tableVersion > shards.tableVersion)
-      await shop.must('fault', 'kill', present(shards.groups.find(({ id }) => id === ownerIn(shards, 'sales'))?.leaderId, 'the source has a leader'))
+      await until(
+        'the move is in the table',
+        TIMEOUT_MS,
+        async () => (await shop.shards()).tableVersion > shards.tableVersion,
+      )
+      await shop.must(
+        'fault',
+        'kill',
+        present(shards.groups.find(({ id }) => id === ownerIn(shards, 'sales'))?.leaderId, 'the source has a leader'),
+      )
     }
     await moved
     await shop.must('fault', 'heal')
@@ -69,6 +83,9 @@ it('each addition counts once, while its counter moves back and forth and the le
 it('an action without the name of the cluster says what is missing', async () => {
   const shop = await openShop()
   for (const line of ['add', 'add --dry-run', 'remove 2', 'move 0-41 --to 2']) {
-    expect(await shop.cluster('shards', ...line.split(' '))).toMatchObject({ code: 2, stderr: expect.stringContaining('The name of the cluster must come before') as unknown })
+    expect(await shop.cluster('shards', ...line.split(' '))).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining('The name of the cluster must come before') as unknown,
+    })
   }
 })

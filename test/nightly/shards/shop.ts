@@ -13,17 +13,35 @@ const VALUE_BYTES = 4_000
 
 export interface Shards {
   readonly tableVersion: number
-  readonly groups: readonly { readonly id: number; readonly members: readonly string[]; readonly leaderId: string | null; readonly slots: readonly string[] }[]
-  readonly moves: readonly { readonly from: number; readonly to: number; readonly state: string; readonly copiedBytes: number | null }[]
+  readonly groups: readonly {
+    readonly id: number
+    readonly members: readonly string[]
+    readonly leaderId: string | null
+    readonly slots: readonly string[]
+  }[]
+  readonly moves: readonly {
+    readonly from: number
+    readonly to: number
+    readonly state: string
+    readonly copiedBytes: number | null
+  }[]
 }
 interface Status {
   readonly credentialsFile: string
-  readonly nodes: readonly { readonly id: string; readonly member: string; readonly address: string; readonly port: number; readonly pid: number | null; readonly restarts: number }[]
+  readonly nodes: readonly {
+    readonly id: string
+    readonly member: string
+    readonly address: string
+    readonly port: number
+    readonly pid: number | null
+    readonly restarts: number
+  }[]
 }
 
 export const keysOf = (count: number): readonly string[] => Array.from({ length: count }, (_, at) => `user/${at}`)
 const valueOf = (key: string): Uint8Array => utf8Encode(key.padEnd(VALUE_BYTES, '.'))
-export const ownerIn = ({ groups }: Shards, key: string): number | undefined => groups.find(({ slots }) => slotsIn(slots.join()).includes(slotOf(key)))?.id
+export const ownerIn = ({ groups }: Shards, key: string): number | undefined =>
+  groups.find(({ slots }) => slotsIn(slots.join()).includes(slotOf(key)))?.id
 
 export class Shop {
   readonly data: string
@@ -56,24 +74,39 @@ export class Shop {
   /** Runs `quorate data`, and returns its exit code and its JSON. */
   async ask(...argv: readonly string[]): Promise<Record<string, unknown>> {
     const { code, stdout } = await this.run('data', ...argv, '--json', '--data', this.data)
-    return { code, ...JSON.parse(stdout) as object }
+    return { code, ...(JSON.parse(stdout) as object) }
   }
 
   async client(): Promise<Client> {
     const { credentialsFile, nodes } = await this.status()
-    const client = createClient({ credentials: credentialsIn(credentialsFile), members: nodes.map(({ id, address, port }) => ({ nodeId: id, host: address, port })), protocol: 'raft', isSharded: true })
-    onTestFinished(() => { client.close() })
+    const client = createClient({
+      credentials: credentialsIn(credentialsFile),
+      members: nodes.map(({ id, address, port }) => ({ nodeId: id, host: address, port })),
+      protocol: 'raft',
+      isSharded: true,
+    })
+    onTestFinished(() => {
+      client.close()
+    })
     return client
   }
 
   async fill(keys: readonly string[]): Promise<void> {
     const client = await this.client()
     const left = [...keys]
-    await Promise.all(Array.from({ length: 16 }, async () => {
-      for (let key = left.pop(); key !== undefined; key = left.pop()) {
-        expect(await operateOnce(client.cluster, { kind: 'put', key, value: valueOf(key) }, client.cluster.nowMs() + TIMEOUT_MS)).toMatchObject({ kind: 'answered' })
-      }
-    }))
+    await Promise.all(
+      Array.from({ length: 16 }, async () => {
+        for (let key = left.pop(); key !== undefined; key = left.pop()) {
+          expect(
+            await operateOnce(
+              client.cluster,
+              { kind: 'put', key, value: valueOf(key) },
+              client.cluster.nowMs() + TIMEOUT_MS,
+            ),
+          ).toMatchObject({ kind: 'answered' })
+        }
+      }),
+    )
     client.close()
   }
 
@@ -92,7 +125,9 @@ export class Shop {
   /** Makes moves slow enough to be hit in the middle. */
   async narrowLinks(): Promise<void> {
     const ids = (await this.status()).nodes.map(({ id }) => id)
-    for (const [at, from] of ids.entries()) for (const to of ids.slice(at + 1)) await this.must('fault', 'slow', from, to, '--bandwidth', '200k', '--latency', '0')
+    for (const [at, from] of ids.entries())
+      for (const to of ids.slice(at + 1))
+        await this.must('fault', 'slow', from, to, '--bandwidth', '200k', '--latency', '0')
   }
 
   /** Returns the groups once a move has copied something. */

@@ -12,39 +12,105 @@ test.each([
   ['10.0.0.1:2379, db2:2379', { endpoints: ['10.0.0.1:2379', 'db2:2379'] }],
   ['db4', { endpoints: ['db4'] }],
   ['https://a:2379,https://b:2379', { endpoints: ['a:2379', 'b:2379'], security: 'full' }],
-  ['postgresql:///shop?host=db4&port=5433&connect_timeout=3', { engine: 'postgres', endpoints: ['db4:5433'], options: { database: 'shop' }, ignored: ['connect_timeout'] }],
-  ['etcdctl --endpoints=https://10.20.1.31:2379\n--cacert=/etc/ca.pem --cert ~/ops.pem \\\n  --key="/my keys/ops.key" endpoint status | jq .',
-    { engine: 'etcd', endpoints: ['10.20.1.31:2379'], security: 'full', ca: '/etc/ca.pem', certificate: `${homedir()}/ops.pem`, key: '/my keys/ops.key' }],
-  ['ALL=a:1,b:2\n$ sudo ETCDCTL_API=3 /usr/bin/etcdctl member list --endpoints $ALL -w table', { engine: 'etcd', endpoints: ['a:1', 'b:2'] }],
-  ['export ETCDCTL_ENDPOINTS=https://a\nexport ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true # for now', { engine: 'etcd', endpoints: ['a:2379'], security: 'none' }],
-  ['PGPORT=1 PGUSER=other psql -c "select 1" -hdb4,::1 -p 5433 shop report', { engine: 'postgres', endpoints: ['db4:5433', '[::1]:5433'], user: 'report', options: { database: 'shop' } }],
-  ['PGHOST=db4 PGUSER=report PGSSLMODE=verify-ca', { engine: 'postgres', endpoints: ['db4:5432'], user: 'report', security: 'ca' }],
+  [
+    'postgresql:///shop?host=db4&port=5433&connect_timeout=3',
+    { engine: 'postgres', endpoints: ['db4:5433'], options: { database: 'shop' }, ignored: ['connect_timeout'] },
+  ],
+  [
+    'etcdctl --endpoints=https://10.20.1.31:2379\n--cacert=/etc/ca.pem --cert ~/ops.pem \\\n  --key="/my keys/ops.key" endpoint status | jq .',
+    {
+      engine: 'etcd',
+      endpoints: ['10.20.1.31:2379'],
+      security: 'full',
+      ca: '/etc/ca.pem',
+      certificate: `${homedir()}/ops.pem`,
+      key: '/my keys/ops.key',
+    },
+  ],
+  [
+    'ALL=a:1,b:2\n$ sudo ETCDCTL_API=3 /usr/bin/etcdctl member list --endpoints $ALL -w table',
+    { engine: 'etcd', endpoints: ['a:1', 'b:2'] },
+  ],
+  [
+    'export ETCDCTL_ENDPOINTS=https://a\nexport ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true # for now',
+    { engine: 'etcd', endpoints: ['a:2379'], security: 'none' },
+  ],
+  [
+    'PGPORT=1 PGUSER=other psql -c "select 1" -hdb4,::1 -p 5433 shop report',
+    { engine: 'postgres', endpoints: ['db4:5433', '[::1]:5433'], user: 'report', options: { database: 'shop' } },
+  ],
+  [
+    'PGHOST=db4 PGUSER=report PGSSLMODE=verify-ca',
+    { engine: 'postgres', endpoints: ['db4:5432'], user: 'report', security: 'ca' },
+  ],
   ['psql -h $(touch /tmp/run) -U `whoami`', { engine: 'postgres', ignored: ['host', 'user'] }],
-  ['redis-cli --tls --insecure -p 26379 sentinel masters', { engine: 'redis', endpoints: ['127.0.0.1:26379'], security: 'none' }],
-  ['mariadb -u root -p shop --ssl', { engine: 'mariadb', endpoints: ['127.0.0.1:3306'], user: 'root', security: 'full' }],
+  [
+    'redis-cli --tls --insecure -p 26379 sentinel masters',
+    { engine: 'redis', endpoints: ['127.0.0.1:26379'], security: 'none' },
+  ],
+  [
+    'mariadb -u root -p shop --ssl',
+    { engine: 'mariadb', endpoints: ['127.0.0.1:3306'], user: 'root', security: 'full' },
+  ],
   ['amqps://ops@mq1:5671/shop', { engine: 'rabbitmq', endpoints: ['mq1:15672'], user: 'ops' }],
-  ['scope: orders\ndcs_api: etcd3://10.0.0.9\nctl:\n  cacert: /ca.pem\n', { engine: 'patroni', name: 'orders', store: '10.0.0.9:2379', security: 'full', ca: '/ca.pem' }],
-  ['what is this', {}], ['', {}],
+  [
+    'scope: orders\ndcs_api: etcd3://10.0.0.9\nctl:\n  cacert: /ca.pem\n',
+    { engine: 'patroni', name: 'orders', store: '10.0.0.9:2379', security: 'full', ca: '/ca.pem' },
+  ],
+  ['what is this', {}],
+  ['', {}],
 ])('%j', (text, draft) => {
   expect(read(text)).toEqual({ draft, failure: null, masked: text, secrets: [] })
 })
 
 test.each([
-  ['jdbc:postgresql://db4:5433/shop?user=report&password=secret', 'jdbc:postgresql://db4:5433/shop?user=report&password=*', { engine: 'postgres', endpoints: ['db4:5433'], user: 'report', password: 'secret' }],
-  ['postgres://postgres:postgres@db4/postgres?sslmode=require', 'postgres://postgres:*@db4/postgres?sslmode=require', { user: 'postgres', password: 'postgres', security: 'none' }],
-  [' rediss://:p%40$s;@cache1/0\n', ' rediss://:*@cache1/0\n', { engine: 'redis', endpoints: ['cache1:6379'], password: 'p@$s;', security: 'full' }],
+  [
+    'jdbc:postgresql://db4:5433/shop?user=report&password=secret',
+    'jdbc:postgresql://db4:5433/shop?user=report&password=*',
+    { engine: 'postgres', endpoints: ['db4:5433'], user: 'report', password: 'secret' },
+  ],
+  [
+    'postgres://postgres:postgres@db4/postgres?sslmode=require',
+    'postgres://postgres:*@db4/postgres?sslmode=require',
+    { user: 'postgres', password: 'postgres', security: 'none' },
+  ],
+  [
+    ' rediss://:p%40$s;@cache1/0\n',
+    ' rediss://:*@cache1/0\n',
+    { engine: 'redis', endpoints: ['cache1:6379'], password: 'p@$s;', security: 'full' },
+  ],
   ['redis-cli -u redis://word@cache1', 'redis-cli -u redis://*@cache1', { password: 'word' }],
-  ['mysql -h db4 -P 3307 -uroot -pword shop', 'mysql -h db4 -P 3307 -uroot -p* shop', { engine: 'mariadb', endpoints: ['db4:3307'], user: 'root', password: 'word' }],
+  [
+    'mysql -h db4 -P 3307 -uroot -pword shop',
+    'mysql -h db4 -P 3307 -uroot -p* shop',
+    { engine: 'mariadb', endpoints: ['db4:3307'], user: 'root', password: 'word' },
+  ],
   ['me:word@db4:1', 'me:*@db4:1', { endpoints: ['db4:1'], user: 'me', password: 'word' }],
-  ['DATABASE_URL=postgres://me:pa$word@db4?sslmode=disable&x=1', 'DATABASE_URL=postgres://me:*@db4?sslmode=disable&x=1', { password: 'pa$word', security: 'plain' }],
+  [
+    'DATABASE_URL=postgres://me:pa$word@db4?sslmode=disable&x=1',
+    'DATABASE_URL=postgres://me:*@db4?sslmode=disable&x=1',
+    { password: 'pa$word', security: 'plain' },
+  ],
   [String.raw`redis-cli -h cache1 -a 'it'\''s so' ping`, "redis-cli -h cache1 -a '*' ping", { password: "it's so" }],
   ['etcdctl --user root:a:b get x', 'etcdctl --user root:* get x', { user: 'root', password: 'a:b' }],
   ['ETCDCTL_USER=root:word', 'ETCDCTL_USER=root:*', { engine: 'etcd', password: 'word' }],
   ['W=word; REDISCLI_AUTH=$W redis-cli', 'W=*; REDISCLI_AUTH=$W redis-cli', { password: 'word' }],
-  [`psql "host=db4 password='two words' dbname=shop"`, `psql "host=db4 password='*' dbname=shop"`, { endpoints: ['db4:5432'], password: 'two words', options: { database: 'shop' } }],
-  ['[shop]\r\nhost=db4\r\npassword=two words\r\n\r\n[other]\r\nhost=db5\r\npassword=and more', '[shop]\r\nhost=db4\r\npassword=*\r\n\r\n[other]\r\nhost=db5\r\npassword=*', { name: 'shop', endpoints: ['db4:5432'], password: 'two words' }],
+  [
+    `psql "host=db4 password='two words' dbname=shop"`,
+    `psql "host=db4 password='*' dbname=shop"`,
+    { endpoints: ['db4:5432'], password: 'two words', options: { database: 'shop' } },
+  ],
+  [
+    '[shop]\r\nhost=db4\r\npassword=two words\r\n\r\n[other]\r\nhost=db5\r\npassword=and more',
+    '[shop]\r\nhost=db4\r\npassword=*\r\n\r\n[other]\r\nhost=db5\r\npassword=*',
+    { name: 'shop', endpoints: ['db4:5432'], password: 'two words' },
+  ],
   ['postgres://me:word@db4?sslmode=nonsense', 'postgres://me:*@db4?sslmode=nonsense', {}],
-  ['restapi:\n  listen: 0.0.0.0:8009\n  auth: me:word\netcd3: {hosts: [a, b], password: "two words"}', 'restapi:\n  listen: 0.0.0.0:8009\n  auth: *\netcd3: {hosts: [a, b], password: *', { endpoints: ['127.0.0.1:8009'], store: 'a:2379, b:2379' }],
+  [
+    'restapi:\n  listen: 0.0.0.0:8009\n  auth: me:word\netcd3: {hosts: [a, b], password: "two words"}',
+    'restapi:\n  listen: 0.0.0.0:8009\n  auth: *\netcd3: {hosts: [a, b], password: *',
+    { endpoints: ['127.0.0.1:8009'], store: 'a:2379, b:2379' },
+  ],
   ['some-tool --password=word\npassword: two words', 'some-tool --password=*\npassword: *', {}],
 ])('the password of %j is masked', (text, masked, draft) => {
   const reading = read(text)
@@ -54,7 +120,8 @@ test.each([
 
 test('a password that is typed letter by letter stays whole, and a damaged mask stands for nothing', () => {
   let reading = read('')
-  for (const letter of "PGPASSWORD='two words' psql -h db4") reading = read(unmasked(reading.masked + letter, reading.secrets))
+  for (const letter of "PGPASSWORD='two words' psql -h db4")
+    reading = read(unmasked(reading.masked + letter, reading.secrets))
   expect(reading).toMatchObject({ masked: `PGPASSWORD='${MASK}' psql -h db4`, draft: { password: 'two words' } })
   expect(unmasked(`PGPASSWORD=${MASK.slice(1)}`, reading.secrets)).toBe('PGPASSWORD=')
 })

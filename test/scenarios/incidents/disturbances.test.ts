@@ -22,18 +22,37 @@ class Cluster extends Watching {
 
   constructor(size = 3) {
     const voters = Array.from({ length: size }, (_, i) => `n${i + 1}`)
-    super('c1', expecting(voters).map((each, i) => ({ ...each, domain: `zone ${'abbcd'[i] ?? ''}` })), NOW)
+    super(
+      'c1',
+      expecting(voters).map((each, i) => ({ ...each, domain: `zone ${'abbcd'[i] ?? ''}` })),
+      NOW,
+    )
     this.voters = voters
     this.pass(2)
   }
 
   /** From now on things are as `change` says. */
-  pass(seconds: number, change: Partial<Pick<Cluster, 'leader' | 'term' | 'down' | 'cut' | 'says' | 'lab'>> = {}): this {
+  pass(
+    seconds: number,
+    change: Partial<Pick<Cluster, 'leader' | 'term' | 'down' | 'cut' | 'says' | 'lab'>> = {},
+  ): this {
     const { voters, leader, term, down, cut, says } = Object.assign<Cluster, object>(this, change)
     for (let ms = 0; ms < seconds * 1000; ms += POLL_MS) {
       for (const id of voters) {
-        const links = voters.filter((peer) => peer !== id).map((peer) => link(peer, !(peer in down) && !cut.includes([id, peer].sort().join(' '))))
-        const said = id in down ? silent(id, down[id], Date.now()) : answered(id, { voters, leader, term, links, role: id === leader ? 'leader' : 'follower', atMs: Date.now() })
+        const links = voters
+          .filter((peer) => peer !== id)
+          .map((peer) => link(peer, !(peer in down) && !cut.includes([id, peer].sort().join(' '))))
+        const said =
+          id in down
+            ? silent(id, down[id], Date.now())
+            : answered(id, {
+                voters,
+                leader,
+                term,
+                links,
+                role: id === leader ? 'leader' : 'follower',
+                atMs: Date.now(),
+              })
         this.live.observed({ ...said, ...says[id] })
       }
       vi.advanceTimersByTime(POLL_MS)
@@ -42,41 +61,105 @@ class Cluster extends Watching {
   }
 
   cards(): string[] {
-    return this.incidents().map(({ what, untilMs }) => `${untilMs === null ? 'open' : 'over'}: ${what.map((each) => say(each, CONSOLE_SENTENCES)).join(' ')}`)
+    return this.incidents().map(
+      ({ what, untilMs }) =>
+        `${untilMs === null ? 'open' : 'over'}: ${what.map((each) => say(each, CONSOLE_SENTENCES)).join(' ')}`,
+    )
   }
 }
 
-const inLab = (...faults: FaultInForce['fault'][]) => ({ ...RUNNING, faults: faults.map((fault, i) => ({ id: `fault-${Date.now()}-${i}`, fault, sinceMs: Date.now() })) })
+const inLab = (...faults: FaultInForce['fault'][]) => ({
+  ...RUNNING,
+  faults: faults.map((fault, i) => ({ id: `fault-${Date.now()}-${i}`, fault, sinceMs: Date.now() })),
+})
 const WELL = { down: {}, cut: [], says: {} }
 
 describe('one disturbance is one incident, within five seconds and with its cause first', () => {
   test.each<[string, (cluster: Cluster) => unknown, string]>([
-    ['refused', (each) => each.pass(0.5, { down: { n2: 'refused' } }).pass(4.5, { leader: 'n1', term: 3 }), 'n2 began to refuse connections. n1 took over after 500 ms in term 3.'],
-    ['refused', (each) => each.pass(5, { down: { n2: 'refused' }, leader: 'n1', term: 3 }), 'n2 began to refuse connections. n1 took over after 5 ms in term 3.'],
-    ['silent', (each) => each.pass(1, { leader: 'n1', term: 3 }).pass(0.5, { cut: ['n1 n2'] }).pass(3.5, { down: { n2: 'timeout' } }), 'n2 went silent. n1 took over in term 3.'],
-    ['partition', (each) => each.pass(2, { leader: 'n1', term: 3 }).pass(3, { cut: ['n1 n2', 'n2 n3'] }), 'n1 took over in term 3.'],
-    ['stepped-down', (each) => each.pass(0.5, { leader: null }).pass(4.5, { leader: 'n3', term: 3 }), 'n2 stepped down as leader. n3 took over after 500 ms in term 3.'],
-    ['refused', (each) => each.pass(1, { down: { n1: 'refused' } }).pass(4, { down: { n1: 'refused', n2: 'refused', n3: 'refused' } }), 'n1, n2, n3 began to refuse connections. Nobody leads.'],
-    ['slow-disk', (each) => each.pass(5, { says: { n1: { vitals: { 'flush-sustained-ms': 400 }, rttMs: 300 } } }), '400 ms'],
-    ['disk-full', (each) => each.pass(5, { down: { n3: 'ended' }, says: { n3: { alarms: [{ code: NO_SPACE, text: '' }] } } }), 'The disk of n3 is full.'],
-    ['certificate-expiry', (each) => each.pass(5, { says: { n1: { vitals: { 'certificate-ends-at': NOW + 1e8 } }, n2: { vitals: { 'certificate-ends-at': NOW + 1e8 } } } }), 'The certificate of n1'],
-    ['clock-offset', (each) => each.pass(5, { says: { n3: { vitals: { 'clock-offset-ms': 3_600_000 } } } }), 'The clock of n3'],
+    [
+      'refused',
+      (each) => each.pass(0.5, { down: { n2: 'refused' } }).pass(4.5, { leader: 'n1', term: 3 }),
+      'n2 began to refuse connections. n1 took over after 500 ms in term 3.',
+    ],
+    [
+      'refused',
+      (each) => each.pass(5, { down: { n2: 'refused' }, leader: 'n1', term: 3 }),
+      'n2 began to refuse connections. n1 took over after 5 ms in term 3.',
+    ],
+    [
+      'silent',
+      (each) =>
+        each
+          .pass(1, { leader: 'n1', term: 3 })
+          .pass(0.5, { cut: ['n1 n2'] })
+          .pass(3.5, { down: { n2: 'timeout' } }),
+      'n2 went silent. n1 took over in term 3.',
+    ],
+    [
+      'partition',
+      (each) => each.pass(2, { leader: 'n1', term: 3 }).pass(3, { cut: ['n1 n2', 'n2 n3'] }),
+      'n1 took over in term 3.',
+    ],
+    [
+      'stepped-down',
+      (each) => each.pass(0.5, { leader: null }).pass(4.5, { leader: 'n3', term: 3 }),
+      'n2 stepped down as leader. n3 took over after 500 ms in term 3.',
+    ],
+    [
+      'refused',
+      (each) =>
+        each.pass(1, { down: { n1: 'refused' } }).pass(4, { down: { n1: 'refused', n2: 'refused', n3: 'refused' } }),
+      'n1, n2, n3 began to refuse connections. Nobody leads.',
+    ],
+    [
+      'slow-disk',
+      (each) => each.pass(5, { says: { n1: { vitals: { 'flush-sustained-ms': 400 }, rttMs: 300 } } }),
+      '400 ms',
+    ],
+    [
+      'disk-full',
+      (each) => each.pass(5, { down: { n3: 'ended' }, says: { n3: { alarms: [{ code: NO_SPACE, text: '' }] } } }),
+      'The disk of n3 is full.',
+    ],
+    [
+      'certificate-expiry',
+      (each) =>
+        each.pass(5, {
+          says: {
+            n1: { vitals: { 'certificate-ends-at': NOW + 1e8 } },
+            n2: { vitals: { 'certificate-ends-at': NOW + 1e8 } },
+          },
+        }),
+      'The certificate of n1',
+    ],
+    [
+      'clock-offset',
+      (each) => each.pass(5, { says: { n3: { vitals: { 'clock-offset-ms': 3_600_000 } } } }),
+      'The clock of n3',
+    ],
   ])('%s', (cause, disturb, words) => {
     const cluster = new Cluster()
     disturb(cluster)
     expect(cluster.incidents()).toMatchObject([{ cause }])
     expect(cluster.cards()[0]).toContain(words)
-    expect(cluster.pass(15).pass(70, WELL).incidents()).toMatchObject([{ cause, untilMs: expect.any(Number) as number }])
+    expect(cluster.pass(15).pass(70, WELL).incidents()).toMatchObject([
+      { cause, untilMs: expect.any(Number) as number },
+    ])
   })
 
-  test.each([[1, 1], [4, 15]])('a link that is down for %d s and up for %d s, again and again', (downSeconds, upSeconds) => {
+  test.each([
+    [1, 1],
+    [4, 15],
+  ])('a link that is down for %d s and up for %d s, again and again', (downSeconds, upSeconds) => {
     const cluster = new Cluster()
     for (let i = 0; i < 4; i++) cluster.pass(downSeconds, { cut: ['n1 n3'] }).pass(upSeconds, WELL)
     expect(cluster.pass(40).cards()).toEqual([expect.stringMatching(/^over: .*n1.*came and went 4 times\.$/)])
   })
 
   test('members that fall silent together are named by what they share', () => {
-    expect(new Cluster(5).pass(5, { down: { n2: 'timeout', n3: 'timeout' }, leader: 'n1', term: 3 }).cards()[0]).toContain('All members of zone b went silent: n2, n3.')
+    expect(
+      new Cluster(5).pass(5, { down: { n2: 'timeout', n3: 'timeout' }, leader: 'n1', term: 3 }).cards()[0],
+    ).toContain('All members of zone b went silent: n2, n3.')
   })
 })
 
@@ -84,14 +167,35 @@ test('a fault of the Lab is named, with what it cost; it notifies when it needs 
   const cluster = new Cluster()
   cluster.pass(0.5, { lab: inLab({ kind: 'killed', nodeId: 'n2' }), down: { n2: 'ended' } })
   cluster.recorder.loadSample('c1', {
-    atMs: Date.now(), intervalMs: 1_000, completed: 9, reads: 5, writes: 4, errors: 0, unknownOutcomes: 0, outvoted: 0, waited: 9, writesWaited: 4, writesFailed: 0, p50Ms: 1, p90Ms: 1, p99Ms: 1, maxMs: 1,
+    atMs: Date.now(),
+    intervalMs: 1_000,
+    completed: 9,
+    reads: 5,
+    writes: 4,
+    errors: 0,
+    unknownOutcomes: 0,
+    outvoted: 0,
+    waited: 9,
+    writesWaited: 4,
+    writesFailed: 0,
+    p50Ms: 1,
+    p90Ms: 1,
+    p99Ms: 1,
+    maxMs: 1,
   })
   cluster.pass(9.5, { leader: 'n1', term: 3 }).pass(10, { ...WELL, lab: RUNNING })
-  expect(cluster.cards()).toEqual(['over: n2 was killed in the Lab. n1 took over after 540 ms in term 3. 4 writes waited, none failed.'])
+  expect(cluster.cards()).toEqual([
+    'over: n2 was killed in the Lab. n1 took over after 540 ms in term 3. 4 writes waited, none failed.',
+  ])
   const [incident] = cluster.incidents()
-  expect(incident).toMatchObject({ need: 'needs-you', cost: { leaderlessMs: 540 }, counts: { fault: 1, election: 1, alert: 1 } })
+  expect(incident).toMatchObject({
+    need: 'needs-you',
+    cost: { leaderlessMs: 540 },
+    counts: { fault: 1, election: 1, alert: 1 },
+  })
   expect(cluster.notified.map(({ incidentId, body }) => [incidentId, body])).toEqual([
-    [incident?.id, expect.stringMatching(/^n2 was killed in the Lab\. Writes go on\. n1 leads/)], [incident?.id, expect.stringMatching(/^Over after 10 s/)],
+    [incident?.id, expect.stringMatching(/^n2 was killed in the Lab\. Writes go on\. n1 leads/)],
+    [incident?.id, expect.stringMatching(/^Over after 10 s/)],
   ])
 })
 
@@ -112,45 +216,85 @@ test.each<[string, Parameters<Cluster['pass']>[1]]>([
 ])('the second failure stops writes, gets the outage and wakes somebody: %s', (cause, second) => {
   const cluster = new Cluster().pass(20, { down: { n1: 'refused' } }).pass(15, second)
   expect(cluster.cards()).toEqual(['open: n1 began to refuse connections.', `open: ${cause} Nobody leads.`])
-  expect(cluster.notified.map(({ body }) => /Writes (go on|have stopped)/.exec(body)?.[1])).toEqual(['go on', 'have stopped'])
+  expect(cluster.notified.map(({ body }) => /Writes (go on|have stopped)/.exec(body)?.[1])).toEqual([
+    'go on',
+    'have stopped',
+  ])
   cluster.pass(1, { down: { n1: 'refused' }, cut: [], leader: null }).pass(10, { leader: 'n3', term: 3 })
-  expect(cluster.cards()).toEqual(['open: n1 began to refuse connections.', `over: ${cause} Writes stopped. n3 took over after 16 s in term 3.`])
+  expect(cluster.cards()).toEqual([
+    'open: n1 began to refuse connections.',
+    `over: ${cause} Writes stopped. n3 took over after 16 s in term 3.`,
+  ])
 })
 
 test('what fails on a member after it is back is another incident; a partition that hides a cut link does not end that', () => {
-  const cluster = new Cluster().pass(5, { down: { n1: 'refused' } }).pass(1, WELL).pass(5, { down: { n1: 'timeout' } }).pass(20, { down: {}, cut: ['n1 n3'] }).pass(15, { cut: ['n1 n2', 'n1 n3'] })
-  expect(cluster.cards()).toEqual(['over: n1 began to refuse connections.', 'over: n1 went silent.', 'open: n1 and n3 do not hear each other.', 'open: n1 is cut off from n2, n3.'])
+  const cluster = new Cluster()
+    .pass(5, { down: { n1: 'refused' } })
+    .pass(1, WELL)
+    .pass(5, { down: { n1: 'timeout' } })
+    .pass(20, { down: {}, cut: ['n1 n3'] })
+    .pass(15, { cut: ['n1 n2', 'n1 n3'] })
+  expect(cluster.cards()).toEqual([
+    'over: n1 began to refuse connections.',
+    'over: n1 went silent.',
+    'open: n1 and n3 do not hear each other.',
+    'open: n1 is cut off from n2, n3.',
+  ])
 })
 
 test('a member that crashes again and again soon stays on one card', () => {
   const cluster = new Cluster()
   for (let i = 0; i < 6; i++) cluster.pass(5, { down: { n1: 'refused' } }).pass(5, WELL)
-  expect(cluster.cards()).toEqual(['over: n1 began to refuse connections.', 'open: n1 began to refuse connections. It happened 5 times.'])
+  expect(cluster.cards()).toEqual([
+    'over: n1 began to refuse connections.',
+    'open: n1 began to refuse connections. It happened 5 times.',
+  ])
 })
 
 test('an outage goes on over a restart of the console', () => {
   const cluster = new Cluster().pass(10, { down: { n1: 'refused', n2: 'timeout' }, leader: null })
   cluster.restart(2_000)
   expect(cluster.pass(10).cards()).toEqual([expect.stringContaining('n1, n2 stopped answering. Nobody leads.')])
-  expect(cluster.pass(10, { ...WELL, leader: 'n3', term: 5 }).incidents()).toMatchObject([{ cost: { leaderlessMs: 19_460 } }])
+  expect(cluster.pass(10, { ...WELL, leader: 'n3', term: 5 }).incidents()).toMatchObject([
+    { cost: { leaderlessMs: 19_460 } },
+  ])
 })
 
 test('what the user stops, starts or hands over is no incident, and hides no failure', () => {
   const cluster = new Cluster(5).pass(1, { lab: RUNNING, leader: 'n1', term: 3 })
-  cluster.recorder.event({ atMs: Date.now(), clusterId: 'c1', nodeId: null, kind: 'operation-members-changed', severity: 'info', sentence: { key: '', parameters: {} } })
-  cluster.pass(10).pass(1, { lab: inLab({ kind: 'stopped', nodeId: 'n1' }), down: { n1: 'stopped' } }).pass(30, { leader: 'n3', term: 4 })
+  cluster.recorder.event({
+    atMs: Date.now(),
+    clusterId: 'c1',
+    nodeId: null,
+    kind: 'operation-members-changed',
+    severity: 'info',
+    sentence: { key: '', parameters: {} },
+  })
+  cluster
+    .pass(10)
+    .pass(1, { lab: inLab({ kind: 'stopped', nodeId: 'n1' }), down: { n1: 'stopped' } })
+    .pass(30, { leader: 'n3', term: 4 })
   expect(cluster.cards()).toEqual([])
   cluster.pass(5, { down: { n1: 'stopped', n5: 'timeout' } }).pass(5, { lab: { ...RUNNING, phase: 'stopped' } })
-  cluster.pass(4, { ...WELL, lab: { ...RUNNING, phase: 'starting' }, leader: null }).pass(10, { lab: RUNNING, leader: 'n2', term: 5 })
+  cluster
+    .pass(4, { ...WELL, lab: { ...RUNNING, phase: 'starting' }, leader: null })
+    .pass(10, { lab: RUNNING, leader: 'n2', term: 5 })
   expect(cluster.cards()).toEqual(['over: n5 went silent. Then the cluster was stopped.'])
 })
 
 test('leadership that is handed over again and again is no frequent change, whether it is seen before or after the command ends', () => {
   const cluster = new Cluster()
   for (let term = 3; term < 17; term += 1) {
-    const next = { leader: `n${1 + term % 3}`, term }
+    const next = { leader: `n${1 + (term % 3)}`, term }
     cluster.pass(1, term % 2 === 0 ? next : {})
-    cluster.recorder.event({ atMs: Date.now(), clusterId: 'c1', nodeId: null, kind: 'operation-members-changed', severity: 'info', sentence: { key: '', parameters: {} } })
+    cluster.recorder.event({
+      atMs: Date.now(),
+      clusterId: 'c1',
+      nodeId: null,
+      kind: 'operation-members-changed',
+      severity: 'info',
+      sentence: { key: '', parameters: {} },
+    })
     cluster.pass(5, next)
   }
   expect(cluster.recorder.health.open()).toEqual([])
@@ -164,24 +308,47 @@ test('the badge counts clusters that need you, not their alerts', () => {
 })
 
 test('a cluster that falls silent as a whole needs you', () => {
-  expect(new Cluster().pass(10, { down: { n1: 'timeout', n2: 'timeout', n3: 'timeout' } }).notified).toMatchObject([{ body: expect.stringMatching(/^n1, n2, n3 went silent\./) as string }])
+  expect(new Cluster().pass(10, { down: { n1: 'timeout', n2: 'timeout', n3: 'timeout' } }).notified).toMatchObject([
+    { body: expect.stringMatching(/^n1, n2, n3 went silent\./) as string },
+  ])
 })
 
 test('a member that starts slowly raises no alert, until its start meets trouble', () => {
-  const n1 = { nodeId: 'n1', member: 'voter', state: 'starting', pid: 1, address: '', port: 1, directory: '', restarts: 0, runsWith: null } as const
+  const n1 = {
+    nodeId: 'n1',
+    member: 'voter',
+    state: 'starting',
+    pid: 1,
+    address: '',
+    port: 1,
+    directory: '',
+    restarts: 0,
+    runsWith: null,
+  } as const
   const cluster = new Cluster().pass(10, { down: { n1: 'unknown' }, lab: { ...RUNNING, nodes: [n1] } })
   expect([cluster.recorder.health.open().map(({ phase }) => phase), cluster.cards()]).toEqual([['pending'], []])
-  expect(cluster.pass(5, { lab: { ...RUNNING, nodes: [{ ...n1, reason: 'It is started again in 2 s.' }] } }).cards()).toHaveLength(1)
+  expect(
+    cluster.pass(5, { lab: { ...RUNNING, nodes: [{ ...n1, reason: 'It is started again in 2 s.' }] } }).cards(),
+  ).toHaveLength(1)
 })
 
 test('one late answer, or a link that is down once for a second, is none', () => {
-  expect(new Cluster().pass(1, { down: { n1: 'timeout' } }).pass(5, WELL).pass(1, { cut: ['n1 n3'] }).pass(5, WELL).cards()).toEqual([])
+  expect(
+    new Cluster()
+      .pass(1, { down: { n1: 'timeout' } })
+      .pass(5, WELL)
+      .pass(1, { cut: ['n1 n3'] })
+      .pass(5, WELL)
+      .cards(),
+  ).toEqual([])
 })
 
 test('a console that restarts goes on with the incident, says what it missed, and does not ring again', () => {
   const cluster = new Cluster().pass(10, { down: { n1: 'refused' } })
   cluster.restart(60_000)
-  expect(cluster.pass(10).cards()).toEqual(['open: n1 began to refuse connections. This console was away for 60 s and did not see what happened meanwhile.'])
+  expect(cluster.pass(10).cards()).toEqual([
+    'open: n1 began to refuse connections. This console was away for 60 s and did not see what happened meanwhile.',
+  ])
   cluster.restart(1_000)
   cluster.pass(10, WELL).restart(1_000)
   expect(cluster.cards()).toEqual([expect.stringMatching(/^over: n1 began/)])
@@ -190,7 +357,16 @@ test('a console that restarts goes on with the incident, says what it missed, an
 
 test('a silenced incident rings once its silence is over', () => {
   const cluster = new Cluster()
-  expect(cluster.recorder.health.handlers['silences.add']({ clusterId: 'c1', members: ['n1'], rule: null, fromMs: null, untilMs: Date.now() + 60_000, reason: 'work' })).toMatchObject({ ok: true })
+  expect(
+    cluster.recorder.health.handlers['silences.add']({
+      clusterId: 'c1',
+      members: ['n1'],
+      rule: null,
+      fromMs: null,
+      untilMs: Date.now() + 60_000,
+      reason: 'work',
+    }),
+  ).toMatchObject({ ok: true })
   expect(cluster.pass(10, { down: { n1: 'refused' } }).incidents()).toMatchObject([{ isSilenced: true }])
   expect(cluster.notified).toEqual([])
   expect(cluster.pass(55).notified).toHaveLength(1)

@@ -9,12 +9,15 @@ import { Watching } from './watching'
 /** Made by `npm run bench -- healthy-hour`. */
 function recorded(): NodeObservation[] {
   const latest = new Map<string, NodeObservation>()
-  return brotliDecompressSync(readFileSync(new URL('healthy-hour.ndjson.br', import.meta.url))).toString().split('\n').map((line) => {
-    const [nodeId, patch] = fromJson(line) as [string, Patch]
-    const said = applyPatch(latest.get(nodeId) ?? null, patch) as NodeObservation
-    latest.set(nodeId, said)
-    return said
-  })
+  return brotliDecompressSync(readFileSync(new URL('healthy-hour.ndjson.br', import.meta.url)))
+    .toString()
+    .split('\n')
+    .map((line) => {
+      const [nodeId, patch] = fromJson(line) as [string, Patch]
+      const said = applyPatch(latest.get(nodeId) ?? null, patch) as NodeObservation
+      latest.set(nodeId, said)
+      return said
+    })
 }
 
 test('one hour of a healthy cluster under load gives no incident and no alert', () => {
@@ -28,5 +31,8 @@ test('one hour of a healthy cluster under load gives no incident and no alert', 
   expect(Date.now() - first.atMs).toBeGreaterThanOrEqual(3_600_000)
   expect(hour.filter((said) => knownOr(vitalOf(said, 'requests-per-second'), 0) > 100).length).toBeGreaterThan(3_600)
   expect(watching.incidents()).toEqual([])
-  expect(watching.recorder.health.handlers['health.list']({ clusterId: null, resolvedSinceMs: 0, limit: 10 })).toEqual({ ok: true, value: [] })
+  expect(watching.recorder.health.handlers['health.list']({ clusterId: null, resolvedSinceMs: 0, limit: 10 })).toEqual({
+    ok: true,
+    value: [],
+  })
 })

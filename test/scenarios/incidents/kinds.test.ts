@@ -18,28 +18,46 @@ function cardsAfter(...steps: readonly (readonly [number, ClusterMoment])[]): st
       vi.advanceTimersByTime(POLL_MS)
     }
   }
-  return cluster.incidents().map(({ what, untilMs }) => `${untilMs === null ? 'open' : 'over'}: ${what.map((each) => say(each, CONSOLE_SENTENCES)).join(' ')}`)
+  return cluster
+    .incidents()
+    .map(
+      ({ what, untilMs }) =>
+        `${untilMs === null ? 'open' : 'over'}: ${what.map((each) => say(each, CONSOLE_SENTENCES)).join(' ')}`,
+    )
 }
 
 test.each([
   ['n1', ['n2', 'n3'], /^over: n1 went down\..* n2 took over after 500 ms in configuration 2\.$/],
   ['n3', ['n1', 'n2'], /^over: n3 went down\..* Writes went on after 500 ms\.$/],
 ])('%s of a chain dies, is left out, returns and joins: one incident', (id, members, card) => {
-  expect(cardsAfter(
-    [2, ordered()], [0.5, ordered({ down: [id] })], [5, ordered({ down: [id], epoch: 2, members })], [10, ordered({ epoch: 2, members })], [20, ordered({ epoch: 3, members: [...members, id] })],
-  )).toEqual([expect.stringMatching(card)])
+  expect(
+    cardsAfter(
+      [2, ordered()],
+      [0.5, ordered({ down: [id] })],
+      [5, ordered({ down: [id], epoch: 2, members })],
+      [10, ordered({ epoch: 2, members })],
+      [20, ordered({ epoch: 3, members: [...members, id] })],
+    ),
+  ).toEqual([expect.stringMatching(card)])
 })
 
-const OUTAGE = [[2, leaderless(2, 2)], [5, leaderless(2, 2, { down: ['n1', 'n2'] })]] as const
+const OUTAGE = [
+  [2, leaderless(2, 2)],
+  [5, leaderless(2, 2, { down: ['n1', 'n2'] })],
+] as const
 
 test('quorums that cannot be reached miss no leader', () => {
   expect(cardsAfter(...OUTAGE)).toEqual([expect.stringMatching(/^open: n1, n2 went down\..* Writes wait\.$/)])
 })
 
 test('their incident ends without an election', () => {
-  expect(cardsAfter(...OUTAGE, [20, leaderless(2, 2)])).toEqual([expect.stringMatching(/^over: .* Writes went on after 5 s\.$/)])
+  expect(cardsAfter(...OUTAGE, [20, leaderless(2, 2)])).toEqual([
+    expect.stringMatching(/^over: .* Writes went on after 5 s\.$/),
+  ])
 })
 
 test('a partition of primaries stops no write', () => {
-  expect(cardsAfter([2, leaderless(1, 1)], [10, leaderless(1, 1, { cutOff: ['n3'] })], [20, leaderless(1, 1)])).toEqual(['over: n3 is cut off from n1, n2.'])
+  expect(cardsAfter([2, leaderless(1, 1)], [10, leaderless(1, 1, { cutOff: ['n3'] })], [20, leaderless(1, 1)])).toEqual(
+    ['over: n3 is cut off from n1, n2.'],
+  )
 })

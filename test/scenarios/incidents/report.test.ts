@@ -4,24 +4,43 @@ import type { ReportLanguage } from '../../../src/contract/incidents'
 import { expecting } from '../../../src/core/observe/cluster.fixture'
 import { bytes, Standbys } from './standbys'
 
-function reportOf(cluster: Standbys, language: ReportLanguage = 'en', incidentId = cluster.incidents()[0]?.id ?? ''): string {
+function reportOf(
+  cluster: Standbys,
+  language: ReportLanguage = 'en',
+  incidentId = cluster.incidents()[0]?.id ?? '',
+): string {
   const made = cluster.recorder.handlers['incidents.report']({ incidentId, language }, undefined as never)
   return 'value' in made ? made.value.html : JSON.stringify(made)
 }
 
 function failedOver(name = 'n1'): Standbys {
   const cluster = new Standbys()
-  cluster.live.expected('c1', expecting(['n1', 'n2', 'n3']).map((each) => (each.id === 'n1' ? { ...each, name } : each)))
-  cluster.pass(20, { says: { n1: { name } }, written: bytes(3_048) }).pass(11, { down: { n1: 'refused' }, primary: null })
-  return cluster.pass(5, { primary: 'n3', timeline: 2n, groups: { n3: { forkedAt: bytes(1_000) } } }).pass(30, { down: {} })
+  cluster.live.expected(
+    'c1',
+    expecting(['n1', 'n2', 'n3']).map((each) => (each.id === 'n1' ? { ...each, name } : each)),
+  )
+  cluster
+    .pass(20, { says: { n1: { name } }, written: bytes(3_048) })
+    .pass(11, { down: { n1: 'refused' }, primary: null })
+  return cluster
+    .pass(5, { primary: 'n3', timeline: 2n, groups: { n3: { forkedAt: bytes(1_000) } } })
+    .pass(30, { down: {} })
 }
 
 test('holds the summary, the timeline, the topology before, during and after, and charts', () => {
   const cluster = failedOver()
   const html = reportOf(cluster)
   expect(html).toMatch(/<h1>n1 began to refuse connections\.<\/h1>.*n3 took over after 11 s.*lost at least 2 KiB/)
-  expect([...html.matchAll(/<title>[\d:]+ Writes: (\w+)/g)].map(([, state]) => state)).toEqual(['accepted', 'refused', 'accepted'])
-  expect([...html.matchAll(/<p>(Writes [a-z ]+?)(?: for|\.)/g)].map(([, state]) => state)).toEqual(['Writes go on', 'Writes have stopped', 'Writes go on'])
+  expect([...html.matchAll(/<title>[\d:]+ Writes: (\w+)/g)].map(([, state]) => state)).toEqual([
+    'accepted',
+    'refused',
+    'accepted',
+  ])
+  expect([...html.matchAll(/<p>(Writes [a-z ]+?)(?: for|\.)/g)].map(([, state]) => state)).toEqual([
+    'Writes go on',
+    'Writes have stopped',
+    'Writes go on',
+  ])
   expect(html).toMatch(/Response time of the members.*<path class="line line-0" d="M[\d.]+ /s)
   expect(html).not.toMatch(/NaN|undefined|Infinity/)
   expect(reportOf(cluster, 'zh-CN')).toMatch(/<html lang="zh-CN">.*<h1>n1 开始拒绝连接。/s)

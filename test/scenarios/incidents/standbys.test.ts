@@ -1,4 +1,7 @@
-/** Incidents of a primary with standbys: what stays recorded, blindness, refused and lost writes, switchovers, and a store that fails. */
+/**
+ * Incidents of a primary with standbys: what stays recorded, blindness, refused and lost writes, switchovers, and a
+ * store that fails.
+ */
 import { describe, expect, test } from 'vitest'
 import type { Incident } from '../../../src/contract/incidents'
 import { ok } from '../../../src/core/base'
@@ -9,31 +12,47 @@ const WELL = { down: {}, says: {}, groups: {} }
 const NONE_MISSING = 'No write is known to be missing: n3 has all that n1 had 500 ms before the failure.'
 const FAILOVER = `n1 began to refuse connections. Writes stopped. n3 took over after 11 s in timeline 2. ${NONE_MISSING}`
 const failOver = (cluster: Standbys, forkedAt = bytes(1_000)): Standbys =>
-  cluster.pass(11, { down: { n1: 'refused' }, primary: null }).pass(5, { primary: 'n3', timeline: 2n, groups: { n3: { forkedAt } } })
+  cluster
+    .pass(11, { down: { n1: 'refused' }, primary: null })
+    .pass(5, { primary: 'n3', timeline: 2n, groups: { n3: { forkedAt } } })
 const firing = ({ recorder }: Standbys): string[] => {
   const listed = recorder.health.handlers['health.list']({ clusterId: null, resolvedSinceMs: 0, limit: 100 })
   return listed.value.flatMap(({ code, firedAtMs }) => (firedAtMs === null ? [] : [code])).sort()
 }
 function events({ recorder }: Standbys): string[] {
-  const filter = { clusterId: null, nodeIds: [], kinds: ['switchover'], severities: [], text: '', fromMs: null, toMs: null }
+  const filter = {
+    clusterId: null,
+    nodeIds: [],
+    kinds: ['switchover'],
+    severities: [],
+    text: '',
+    fromMs: null,
+    toMs: null,
+  }
   const listed = recorder.handlers['history.events']({ filter, beforeId: null, limit: 10 }, undefined as never)
   return 'value' in listed ? listed.value.events.map(({ sentence }) => inWords(sentence)).reverse() : []
 }
 
 describe('what was recorded stays', () => {
   test('a warning holds no outage open, and later events are incidents of their own', () => {
-    const cluster = failOver(new Standbys()).pass(10, { says: everyone({ rttMs: 900 }) }).pass(60, { down: {} })
+    const cluster = failOver(new Standbys())
+      .pass(10, { says: everyone({ rttMs: 900 }) })
+      .pass(60, { down: {} })
     const [outage] = cluster.incidents()
     expect(cluster.cards()).toEqual([`over: ${FAILOVER}`, expect.stringMatching(/^open: .* 900 ms/)])
     cluster.pass(2, { primary: null }).pass(30, { primary: 'n2', timeline: 3n })
     expect(cluster.incidents()[0]).toEqual(outage)
-    expect(cluster.cards().slice(1)).toEqual([expect.not.stringContaining('took over'), expect.stringMatching(/^over: n3 is no longer the primary\..* n2 took over after 2 s/)])
+    expect(cluster.cards().slice(1)).toEqual([
+      expect.not.stringContaining('took over'),
+      expect.stringMatching(/^over: n3 is no longer the primary\..* n2 took over after 2 s/),
+    ])
   })
 
   test('a second outage of one cause is added to the first', () => {
     const waiting = { n3: { waitsFor: { count: 2, among: ['n2'] } } }
-    expect(failOver(new Standbys()).pass(60).pass(4, { groups: waiting }).pass(5, { groups: {} }).cards())
-      .toEqual([expect.stringContaining('n3 took over after 11 s in timeline 2. Writes went on after 4 s.')])
+    expect(failOver(new Standbys()).pass(60).pass(4, { groups: waiting }).pass(5, { groups: {} }).cards()).toEqual([
+      expect.stringContaining('n3 took over after 11 s in timeline 2. Writes went on after 4 s.'),
+    ])
   })
 })
 
@@ -42,38 +61,64 @@ describe('blindness', () => {
 
   test('is one incident that names its cause, and no outage', () => {
     const cluster = new Standbys().pass(60, lost)
-    expect(cluster.cards()).toEqual([expect.stringMatching(/^open: Quorate cannot reach bastion.* not observed for 50 s\.$/)])
-    expect(cluster.pass(20, WELL).cards()).toEqual([expect.stringMatching(/^over: Quorate cannot reach bastion[^.]*\. The cluster was not observed for 60 s\.$/)])
+    expect(cluster.cards()).toEqual([
+      expect.stringMatching(/^open: Quorate cannot reach bastion.* not observed for 50 s\.$/),
+    ])
+    expect(cluster.pass(20, WELL).cards()).toEqual([
+      expect.stringMatching(/^over: Quorate cannot reach bastion[^.]*\. The cluster was not observed for 60 s\.$/),
+    ])
     expect(cluster.incidents()).toMatchObject([{ cause: 'not-observed', cost: { leaderlessMs: 0 } }])
     expect([firing(cluster), cluster.notified.length]).toEqual([['not-observed'], 2])
   })
 
   test('that looks like an outage for a moment is none', () => {
-    expect(new Standbys().pass(1, { down: { n1: 'timeout' }, primary: null }).pass(60, lost).pass(20, { ...WELL, primary: 'n1' }).incidents())
-      .toMatchObject([{ cause: 'not-observed', what: { length: 2 }, cost: { leaderlessMs: 0 } }])
+    expect(
+      new Standbys()
+        .pass(1, { down: { n1: 'timeout' }, primary: null })
+        .pass(60, lost)
+        .pass(20, { ...WELL, primary: 'n1' })
+        .incidents(),
+    ).toMatchObject([{ cause: 'not-observed', what: { length: 2 }, cost: { leaderlessMs: 0 } }])
   })
 
   test('adds nothing to the time of a real outage, and does not end it', () => {
-    const cluster = new Standbys().pass(5, { down: { n1: 'refused' }, primary: null }).pass(60, lost).pass(5, { down: { n1: 'refused' }, says: {} })
+    const cluster = new Standbys()
+      .pass(5, { down: { n1: 'refused' }, primary: null })
+      .pass(60, lost)
+      .pass(5, { down: { n1: 'refused' }, says: {} })
     cluster.pass(10, { primary: 'n3', timeline: 2n })
-    expect(cluster.incidents()).toMatchObject([{ cause: 'refused', untilMs: null, cost: { leaderlessMs: 10_000 } }, { cause: 'not-observed', cost: { leaderlessMs: 0 } }])
+    expect(cluster.incidents()).toMatchObject([
+      { cause: 'refused', untilMs: null, cost: { leaderlessMs: 10_000 } },
+      { cause: 'not-observed', cost: { leaderlessMs: 0 } },
+    ])
     expect(cluster.cards()[0]).toContain('Writes stopped. n3 took over in timeline 2.')
   })
 
   test('drops an alert that only waited, once the others report the member up', () => {
-    const { recorder } = new Standbys().pass(1, { down: { n2: 'timeout' } }).pass(30, { says: { n1: { peerStatus: { n2: 'up' } } } })
+    const { recorder } = new Standbys()
+      .pass(1, { down: { n2: 'timeout' } })
+      .pass(30, { says: { n1: { peerStatus: { n2: 'up' } } } })
     expect(recorder.health.open().map(({ code }) => code)).toEqual(['not-observed'])
   })
 
   test('a frozen primary is one incident, although it is only out of sight until the others give it up', () => {
     const cluster = new Standbys().pass(20, { down: { n1: 'timeout' } })
     expect(cluster.incidents()).toMatchObject([{ cause: 'not-observed' }])
-    expect(cluster.pass(5, { primary: null }).pass(20, { primary: 'n3', timeline: 2n }).incidents()).toMatchObject([{ cause: 'silent', nodeIds: ['n1'] }])
+    expect(cluster.pass(5, { primary: null }).pass(20, { primary: 'n3', timeline: 2n }).incidents()).toMatchObject([
+      { cause: 'silent', nodeIds: ['n1'] },
+    ])
   })
 
   test('a member that is found dead afterwards is another incident', () => {
-    expect(new Standbys().pass(30, lost).pass(20, { down: { n1: 'refused' }, says: {}, primary: null }).incidents())
-      .toMatchObject([{ cause: 'not-observed', cost: { leaderlessMs: 0, leaderlessSinceMs: null } }, { cause: 'refused' }])
+    expect(
+      new Standbys()
+        .pass(30, lost)
+        .pass(20, { down: { n1: 'refused' }, says: {}, primary: null })
+        .incidents(),
+    ).toMatchObject([
+      { cause: 'not-observed', cost: { leaderlessMs: 0, leaderlessSinceMs: null } },
+      { cause: 'refused' },
+    ])
   })
 })
 
@@ -82,20 +127,35 @@ describe('refused writes', () => {
 
   test('are an outage whose cause is the rule, and notify at once', () => {
     const cluster = new Standbys().pass(3, { says: refusing })
-    expect([cluster.cards(), cluster.notified.length]).toEqual([[expect.stringMatching(/^open: .* Writes are refused\.$/)], 1])
-    expect(cluster.pass(17).pass(20, WELL).cards()).toEqual([expect.stringMatching(/^over: .* Writes were refused for 20 s\.$/)])
-    expect(cluster.incidents()).toMatchObject([{ cause: REFUSING.code, need: 'needs-you', cost: { leaderlessMs: 20_000, hasNoElections: true } }])
+    expect([cluster.cards(), cluster.notified.length]).toEqual([
+      [expect.stringMatching(/^open: .* Writes are refused\.$/)],
+      1,
+    ])
+    expect(cluster.pass(17).pass(20, WELL).cards()).toEqual([
+      expect.stringMatching(/^over: .* Writes were refused for 20 s\.$/),
+    ])
+    expect(cluster.incidents()).toMatchObject([
+      { cause: REFUSING.code, need: 'needs-you', cost: { leaderlessMs: 20_000, hasNoElections: true } },
+    ])
   })
 
   test('that the canary meets first are the same incident', () => {
     const canary = { outcome: 'refused', atMs: Date.now(), error: 'OOM' } as const
-    const cluster = new Standbys().pass(2, { says: { n1: { canary } } }).pass(8, { says: { n1: { canary, ...refusing.n1 } } }).pass(20, WELL)
+    const cluster = new Standbys()
+      .pass(2, { says: { n1: { canary } } })
+      .pass(8, { says: { n1: { canary, ...refusing.n1 } } })
+      .pass(20, WELL)
     expect(cluster.incidents()).toMatchObject([{ cause: REFUSING.code, cost: { leaderlessMs: 10_000 } }])
     expect(cluster.notified.map(({ critical }) => critical)).toEqual([true, false])
   })
 
   test('are no part of a failure that is long past', () => {
-    expect(new Standbys().pass(60, { down: { n2: 'refused' } }).pass(5, { says: refusing }).incidents()).toMatchObject([{ cause: 'refused' }, { cause: REFUSING.code }])
+    expect(
+      new Standbys()
+        .pass(60, { down: { n2: 'refused' } })
+        .pass(5, { says: refusing })
+        .incidents(),
+    ).toMatchObject([{ cause: 'refused' }, { cause: REFUSING.code }])
   })
 })
 
@@ -104,11 +164,21 @@ describe('lost writes', () => {
 
   test('at least what the former primary was seen to have beyond the fork point', () => {
     const cluster = failOver(new Standbys().pass(1, { written: bytes(3_048) }))
-    expect(cluster.cards()[0]).toContain('lost at least 2 KiB of log that n1 had written and n3 lacks, as seen 500 ms before the failure.')
+    expect(cluster.cards()[0]).toContain(
+      'lost at least 2 KiB of log that n1 had written and n3 lacks, as seen 500 ms before the failure.',
+    )
     expect(cluster.incidents()[0]?.advice).toBe('advice.save-former-primary')
     // What it writes once it is back is no loss.
-    cluster.pass(10, { down: {}, groups: { n1: { role: 'primary', leaderId: 'n1' }, n3: { forkedAt: bytes(1_000) } }, written: bytes(9_000) }).restart(1_000)
-    expect(cluster.incidents()[0]?.lostWrites).toEqual([{ ...ids, verdict: 'lost', atLeast: 2_048, unit: 'bytes', seenBeforeMs: 500 }])
+    cluster
+      .pass(10, {
+        down: {},
+        groups: { n1: { role: 'primary', leaderId: 'n1' }, n3: { forkedAt: bytes(1_000) } },
+        written: bytes(9_000),
+      })
+      .restart(1_000)
+    expect(cluster.incidents()[0]?.lostWrites).toEqual([
+      { ...ids, verdict: 'lost', atLeast: 2_048, unit: 'bytes', seenBeforeMs: 500 },
+    ])
   })
 
   test('cannot be known without a fork point of the same log, which may come late', () => {
@@ -118,8 +188,21 @@ describe('lost writes', () => {
   })
 
   test('what a former primary takes beside the new one is lost too', () => {
-    const cluster = new Standbys().pass(70, { primary: 'n3', timeline: 2n, groups: { n1: { role: 'primary', leaderId: 'n1', fence: { kind: 'pg-timeline', value: 1n } }, n3: { forkedAt: bytes(1_000) } } })
-    expect(cluster.pass(2, { written: bytes(2_024) }).pass(2, { down: { n1: 'refused' } }).cards().join()).toContain('at least 1 KiB of log that n1 had written and n3 lacks, as seen while both were primary.')
+    const cluster = new Standbys().pass(70, {
+      primary: 'n3',
+      timeline: 2n,
+      groups: {
+        n1: { role: 'primary', leaderId: 'n1', fence: { kind: 'pg-timeline', value: 1n } },
+        n3: { forkedAt: bytes(1_000) },
+      },
+    })
+    expect(
+      cluster
+        .pass(2, { written: bytes(2_024) })
+        .pass(2, { down: { n1: 'refused' } })
+        .cards()
+        .join(),
+    ).toContain('at least 1 KiB of log that n1 had written and n3 lacks, as seen while both were primary.')
   })
 
   test('nor if the console never saw the former primary', () => {
@@ -134,38 +217,79 @@ describe('a planned switchover', () => {
   const moved = { primary: 'n3', timeline: 2n }
 
   test.each<[string, (cluster: Standbys) => Standbys]>([
-    ['before', (each) => each.pass(1, { says: marked }).pass(2, WELL).pass(8, { down: { n1: 'refused' }, primary: null }).pass(10, moved)],
-    ['during', (each) => each.pass(8, { says: marked, down: { n1: 'refused' }, primary: null }).pass(10, { ...moved, says: {} })],
+    [
+      'before',
+      (each) =>
+        each
+          .pass(1, { says: marked })
+          .pass(2, WELL)
+          .pass(8, { down: { n1: 'refused' }, primary: null })
+          .pass(10, moved),
+    ],
+    [
+      'during',
+      (each) => each.pass(8, { says: marked, down: { n1: 'refused' }, primary: null }).pass(10, { ...moved, says: {} }),
+    ],
     ['right after', (each) => each.pass(1, { primary: null }).pass(1, moved).pass(1, { says: marked })],
   ])('marked %s the change is an event, and pages nobody', (_when, switchOver) => {
     const cluster = switchOver(new Standbys()).pass(60, WELL)
     expect([cluster.cards(), cluster.notified, firing(cluster)]).toEqual([[], [], []])
-    expect(events(cluster)).toEqual([expect.stringMatching(/^Planned switchover from n1 to n3\. Writes paused for [18] s\.$/)])
+    expect(events(cluster)).toEqual([
+      expect.stringMatching(/^Planned switchover from n1 to n3\. Writes paused for [18] s\.$/),
+    ])
   })
 
   test('that does not end in time is an incident', () => {
     const cluster = new Standbys().pass(40, { says: marked, primary: null })
-    expect([cluster.cards(), cluster.notified.length]).toEqual([['open: n1 is no longer the primary. A planned switchover did not end in time. No member is primary.'], 1])
-    expect([cluster.pass(10, { ...WELL, ...moved }).cards()[0], events(cluster)]).toEqual([expect.stringContaining('n3 took over after 40 s'), []])
+    expect([cluster.cards(), cluster.notified.length]).toEqual([
+      ['open: n1 is no longer the primary. A planned switchover did not end in time. No member is primary.'],
+      1,
+    ])
+    expect([cluster.pass(10, { ...WELL, ...moved }).cards()[0], events(cluster)]).toEqual([
+      expect.stringContaining('n3 took over after 40 s'),
+      [],
+    ])
   })
 
   test('excuses neither another member, nor a former primary that stays away, nor the next failure', () => {
-    const cluster = new Standbys().pass(2, { says: { n3: { isSwitchingOver: true } }, primary: null, down: { n1: 'refused' } }).pass(4, { ...moved, down: { n1: 'refused', n2: 'refused' } })
+    const cluster = new Standbys()
+      .pass(2, { says: { n3: { isSwitchingOver: true } }, primary: null, down: { n1: 'refused' } })
+      .pass(4, { ...moved, down: { n1: 'refused', n2: 'refused' } })
     expect(cluster.incidents()).toMatchObject([{ nodeIds: ['n2'] }])
     expect(cluster.pass(30).incidents()).toMatchObject([{ nodeIds: ['n2'] }, { nodeIds: ['n1'] }])
-    const next = new Standbys().pass(2, { says: marked, primary: null }).pass(5, moved).pass(4, { down: { n3: 'refused' }, primary: null })
-    expect([next.cards(), next.notified.length]).toEqual([['open: n3 began to refuse connections. No member is primary.'], 1])
+    const next = new Standbys()
+      .pass(2, { says: marked, primary: null })
+      .pass(5, moved)
+      .pass(4, { down: { n3: 'refused' }, primary: null })
+    expect([next.cards(), next.notified.length]).toEqual([
+      ['open: n3 began to refuse connections. No member is primary.'],
+      1,
+    ])
   })
 
   test('may leave the former primary a primary for a while', () => {
-    const both = { ...moved, groups: { n1: { role: 'primary', leaderId: 'n1', fence: { kind: 'pg-timeline', value: 1n } } } } as const
-    expect(firing(new Standbys().pass(1, { says: marked }).pass(15, { ...both, says: {} }).pass(30, WELL))).toEqual([])
+    const both = {
+      ...moved,
+      groups: { n1: { role: 'primary', leaderId: 'n1', fence: { kind: 'pg-timeline', value: 1n } } },
+    } as const
+    expect(
+      firing(
+        new Standbys()
+          .pass(1, { says: marked })
+          .pass(15, { ...both, says: {} })
+          .pass(30, WELL),
+      ),
+    ).toEqual([])
     expect(firing(new Standbys().pass(1, { says: marked }).pass(40, { ...both, says: {} }))).toEqual(['two-primaries'])
   })
 
   test('is no failover of a later incident', () => {
-    const cluster = new Standbys().pass(2, { says: marked, primary: null }).pass(15, { ...moved, says: {}, groups: { n3: { forkedAt: bytes(1_000) } } })
-    expect(cluster.pass(10, { primary: null }).pass(10, { primary: 'n3' }).cards()).toEqual([expect.stringMatching(/n3 led again after 10 s in timeline 2\.$/)])
+    const cluster = new Standbys()
+      .pass(2, { says: marked, primary: null })
+      .pass(15, { ...moved, says: {}, groups: { n3: { forkedAt: bytes(1_000) } } })
+    expect(cluster.pass(10, { primary: null }).pass(10, { primary: 'n3' }).cards()).toEqual([
+      expect.stringMatching(/n3 led again after 10 s in timeline 2\.$/),
+    ])
   })
 
   test('a mark that stays on hides nothing for long', () => {
@@ -183,23 +307,46 @@ describe('a store that fails', () => {
   ])('makes one incident and one notification, if the %s is noticed first', (_first, fail) => {
     const cluster = stack()
     const shown = new Map<string, Incident>()
-    expect(cluster.recorder.incidents.handlers['incidents.watch']({}, { push: (each: Incident) => shown.set(each.id, each) } as never)).toEqual(ok(expect.anything()))
+    expect(
+      cluster.recorder.incidents.handlers['incidents.watch']({}, {
+        push: (each: Incident) => shown.set(each.id, each),
+      } as never),
+    ).toEqual(ok(expect.anything()))
     fail(cluster)
-    expect(cluster.cards()).toEqual([expect.stringMatching(/^open: e1 began to refuse connections\. Nobody leads\. In orders, which depends on etcd: No member is primary\.$/)])
+    expect(cluster.cards()).toEqual([
+      expect.stringMatching(
+        /^open: e1 began to refuse connections\. Nobody leads\. In orders, which depends on etcd: No member is primary\.$/,
+      ),
+    ])
     expect([...shown.values()].filter(({ partOf }) => partOf === undefined)).toEqual(cluster.incidents())
     cluster.pass(15, { store: 'ok' }).restart(0)
     expect(cluster.pass(1).cards('c1')).toEqual([expect.stringMatching(/^open: e1/)])
     cluster.pass(20, { primary: 'n1' })
-    expect(cluster.incidents()).toMatchObject([{ clusterId: 'etcd', cause: 'refused', untilMs: expect.any(Number) as number, dependents: [{ clusterId: 'c1', leaderlessSinceMs: null }] }])
+    expect(cluster.incidents()).toMatchObject([
+      {
+        clusterId: 'etcd',
+        cause: 'refused',
+        untilMs: expect.any(Number) as number,
+        dependents: [{ clusterId: 'c1', leaderlessSinceMs: null }],
+      },
+    ])
     expect(cluster.incidents()[0]?.alertIds.filter((id) => id.startsWith('c1/'))).toHaveLength(2)
     expect([cluster.incidents('c1'), cluster.incidents('etcd')]).toEqual([cluster.incidents(), cluster.incidents()])
     expect(cluster.notified.map(({ critical }) => critical)).toEqual([true, false])
   })
 
   test('takes no failure with it that came before, or that outlasts it', () => {
-    const cluster = stack().pass(20, { down: { n2: 'refused' } }).pass(5, { store: 'refused' }).pass(10, { down: { n2: 'refused', n3: 'refused' } })
+    const cluster = stack()
+      .pass(20, { down: { n2: 'refused' } })
+      .pass(5, { store: 'refused' })
+      .pass(10, { down: { n2: 'refused', n3: 'refused' } })
     expect(cluster.incidents()).toMatchObject([{ nodeIds: ['n2'] }, { nodeIds: ['e1'] }])
-    expect(cluster.pass(40, { store: 'ok' }).cards().map((card) => card.slice(0, 8))).toEqual(['open: n2', 'over: e1', 'open: n3'])
+    expect(
+      cluster
+        .pass(40, { store: 'ok' })
+        .cards()
+        .map((card) => card.slice(0, 8)),
+    ).toEqual(['open: n2', 'over: e1', 'open: n3'])
   })
 
   test('leaves the incident to the dependent cluster when its history is deleted', () => {

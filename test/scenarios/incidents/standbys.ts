@@ -1,6 +1,12 @@
 /** A primary with two standbys that others run, and optionally the store that they depend on. */
 import { vi } from 'vitest'
-import { unknown, type GroupObservation, type NodeObservation, type Position, type Reachability } from '../../../src/core/observation'
+import {
+  unknown,
+  type GroupObservation,
+  type NodeObservation,
+  type Position,
+  type Reachability,
+} from '../../../src/core/observation'
 import { answered, expecting, NOW, silent } from '../../../src/core/observe/cluster.fixture'
 import { ENGINES } from '../../../src/main/console/engines/table'
 import { inWords } from '../../../src/main/console/words'
@@ -12,7 +18,10 @@ const DIRECT = { endpoint: 'host:1', path: 'direct' } as const
 
 /** Any rule of any engine by which a cluster refuses writes although it has a leader. */
 export const [REFUSING = { engine: '', code: '.' as const }] = ENGINES.flatMap(({ id, rules }) =>
-  rules.flatMap(({ code, stopsWrites, isEffect, limit, pendingForMs }) => (stopsWrites && !isEffect && limit === null && pendingForMs <= 2_000 ? [{ engine: id, code }] : [])))
+  rules.flatMap(({ code, stopsWrites, isEffect, limit, pendingForMs }) =>
+    stopsWrites && !isEffect && limit === null && pendingForMs <= 2_000 ? [{ engine: id, code }] : [],
+  ),
+)
 
 export const bytes = (value: number): Position => ({ unit: 'bytes', lineage: 'wal', value: BigInt(value) })
 export const everyone = <Value>(value: Value): Record<string, Value> => Object.fromEntries(IDS.map((id) => [id, value]))
@@ -33,30 +42,48 @@ export class Standbys extends Watching {
   }
 
   /** From now on things are as `change` says. */
-  pass(seconds: number, change: Partial<Pick<Standbys, 'primary' | 'timeline' | 'written' | 'down' | 'says' | 'groups' | 'store'>> = {}): this {
+  pass(
+    seconds: number,
+    change: Partial<Pick<Standbys, 'primary' | 'timeline' | 'written' | 'down' | 'says' | 'groups' | 'store'>> = {},
+  ): this {
     Object.assign<Standbys, object>(this, change)
     if (this.store !== null) this.live.expected('etcd', expecting(['e1']))
     for (let ms = 0; ms < seconds * 1000; ms += POLL_MS) {
       const [atMs, { store }] = [Date.now(), this]
-      const ofStore = store === 'ok' ? answered('e1', { voters: ['e1'], leader: 'e1', role: 'leader', atMs }) : store && silent('e1', store, atMs)
+      const ofStore =
+        store === 'ok'
+          ? answered('e1', { voters: ['e1'], leader: 'e1', role: 'leader', atMs })
+          : store && silent('e1', store, atMs)
       if (ofStore !== null) this.live.observed({ ...ofStore, clusterId: 'etcd' })
       const seen = this.live.told('etcd')
       const dependency = seen && { clusterId: 'etcd', name: 'etcd', writes: seen.writes, canLose: seen.margin.canLose }
-      for (const id of IDS) this.live.observed({ ...this.member(id), source: DIRECT, ...(dependency && { dependency }), ...this.says[id] })
+      for (const id of IDS)
+        this.live.observed({ ...this.member(id), source: DIRECT, ...(dependency && { dependency }), ...this.says[id] })
       vi.advanceTimersByTime(POLL_MS)
     }
     return this
   }
 
   cards(clusterId: string | null = null): string[] {
-    return this.incidents(clusterId).map(({ what, untilMs }) => `${untilMs === null ? 'open' : 'over'}: ${what.map(inWords).join(' ')}`)
+    return this.incidents(clusterId).map(
+      ({ what, untilMs }) => `${untilMs === null ? 'open' : 'over'}: ${what.map(inWords).join(' ')}`,
+    )
   }
 
   private member(id: string): NodeObservation {
     const { primary, written, down } = this
     if (id in down) return silent(id, down[id], Date.now())
-    const said = answered(id, { rule: 'primary', role: id === primary ? 'primary' : 'standby', leader: primary, fence: { kind: 'pg-timeline', value: this.timeline }, atMs: Date.now() })
+    const said = answered(id, {
+      rule: 'primary',
+      role: id === primary ? 'primary' : 'standby',
+      leader: primary,
+      fence: { kind: 'pg-timeline', value: this.timeline },
+      atMs: Date.now(),
+    })
     const log = { firstAvailable: bytes(0), last: written, persisted: written, committed: written, applied: written }
-    return { ...said, groups: said.groups.map((group) => ({ ...group, members: unknown('not-reported'), log, ...this.groups[id] })) }
+    return {
+      ...said,
+      groups: said.groups.map((group) => ({ ...group, members: unknown('not-reported'), log, ...this.groups[id] })),
+    }
   }
 }

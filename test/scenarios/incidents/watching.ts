@@ -1,4 +1,7 @@
-/** A console without members, on a clock of the test: what it is told goes through the real derivations, rules and history. */
+/**
+ * A console without members, on a clock of the test: what it is told goes through the real derivations, rules and
+ * history.
+ */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import path from 'node:path'
@@ -62,15 +65,46 @@ export class Watching {
   private start(): [Recorder, Live] {
     const { directory } = this
     const recorder = new Recorder({
-      directory, notices: createNotices(nowMs, quiet), settings: () => SETTINGS_DEFAULTS, thresholds: () => DEFAULT_THRESHOLDS, members: () => [], hosts: () => [],
-      kept: () => ({ isNew: true, get: () => [], set: () => ok(null) }), lab: () => this.lab, onPlanned: (id) => this.live.planned(id),
-      cluster: (id) => ({ id, name: id === this.clusterId ? 'orders' : id, kind: this.kind, isManaged: true, engine: 'Raft', critical: false, group: null, createdAtMs: 0, paused: this.lab?.phase === 'stopped' }),
+      directory,
+      notices: createNotices(nowMs, quiet),
+      settings: () => SETTINGS_DEFAULTS,
+      thresholds: () => DEFAULT_THRESHOLDS,
+      members: () => [],
+      hosts: () => [],
+      kept: () => ({ isNew: true, get: () => [], set: () => ok(null) }),
+      lab: () => this.lab,
+      onPlanned: (id) => this.live.planned(id),
+      cluster: (id) => ({
+        id,
+        name: id === this.clusterId ? 'orders' : id,
+        kind: this.kind,
+        isManaged: true,
+        engine: 'Raft',
+        critical: false,
+        group: null,
+        createdAtMs: 0,
+        paused: this.lab?.phase === 'stopped',
+      }),
       options: {
-        dataDirectory: directory, version: '0', transport: 'loopback', forkAgent: () => Promise.resolve(fail('start-failed', '')), programs: '', secrets: MEMORY_ONLY,
-        nativeBinding: null, firstCluster: false, log: { info: quiet, warn: quiet, error: quiet }, nowMs, notify: (each) => void this.notified.push(each),
+        dataDirectory: directory,
+        version: '0',
+        transport: 'loopback',
+        forkAgent: () => Promise.resolve(fail('start-failed', '')),
+        programs: '',
+        secrets: MEMORY_ONLY,
+        nativeBinding: null,
+        firstCluster: false,
+        log: { info: quiet, warn: quiet, error: quiet },
+        nowMs,
+        notify: (each) => void this.notified.push(each),
       },
     })
-    const live = createLive({ nowMs, delayMs: () => 0, thresholds: (id) => recorder.health.thresholds(id), onSettled: (settled) => recorder.settled(settled) })
+    const live = createLive({
+      nowMs,
+      delayMs: () => 0,
+      thresholds: (id) => recorder.health.thresholds(id),
+      onSettled: (settled) => recorder.settled(settled),
+    })
     live.expected(this.clusterId, this.expected)
     return [recorder, live]
   }

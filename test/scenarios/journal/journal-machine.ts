@@ -1,11 +1,28 @@
 /**
- * The smallest protocol that a driver can carry out: a group of one, whose log is decided as soon as it is durable. For tests of the
- * driver alone. Time makes its term rise; a frame makes it install the snapshot that the test put on `offered`.
+ * The smallest protocol that a driver can carry out: a group of one, whose log is decided as soon as it is durable. For
+ * tests of the driver alone. Time makes its term rise; a frame makes it install the snapshot that the test put on
+ * `offered`.
  */
 import { ByteReader, ByteWriter, fail, ok, utf8Encode, type Result } from '../../../src/core/base'
 import type {
-  Committed, Control, ControlOutcome, Effects, LogEntryView, LogRecord, MachineConfig, MachineEvent, MachineStatus, Persist, Protocol, ProtocolMachine,
-  ReadAnswer, ReceivedSnapshot, RecordLocation, RefusedProposal, SafeReads, SnapshotHead,
+  Committed,
+  Control,
+  ControlOutcome,
+  Effects,
+  LogEntryView,
+  LogRecord,
+  MachineConfig,
+  MachineEvent,
+  MachineStatus,
+  Persist,
+  Protocol,
+  ProtocolMachine,
+  ReadAnswer,
+  ReceivedSnapshot,
+  RecordLocation,
+  RefusedProposal,
+  SafeReads,
+  SnapshotHead,
 } from '../../../src/core/machine'
 import type { GroupObservation, MemberClaim } from '../../../src/core/observation'
 
@@ -19,7 +36,10 @@ interface JournalEntry {
   location: RecordLocation | null
 }
 
-const encodeEntry = (index: number, command: Uint8Array): LogRecord => ({ type: ENTRY, payload: new ByteWriter().varint(index).raw(command).bytes })
+const encodeEntry = (index: number, command: Uint8Array): LogRecord => ({
+  type: ENTRY,
+  payload: new ByteWriter().varint(index).raw(command).bytes,
+})
 
 export interface JournalOptions {
   /** A snapshot at each multiple of it; 0 for none. */
@@ -41,7 +61,10 @@ export const journalProtocol = (options: JournalOptions = {}): Protocol<JournalM
 
 export class JournalMachine implements ProtocolMachine {
   offered: ReceivedSnapshot | null = null
-  /** Decided behind `offered`: handed out without waiting for it to be installed, the first with it and one more with each turn. */
+  /**
+   * Decided behind `offered`: handed out without waiting for it to be installed, the first with it and one more with
+   * each turn.
+   */
   decidedBehind: string[] = []
   readonly refusedInstalls: SnapshotHead[] = []
   term = 1
@@ -87,7 +110,8 @@ export class JournalMachine implements ProtocolMachine {
 
   recovered(): Result<this, 'corrupt'> {
     const first = this.#entries[0]
-    if (first !== undefined && first.index > this.#appliedIndex + 1) return fail('corrupt', `Entries before ${first.index} are missing.`)
+    if (first !== undefined && first.index > this.#appliedIndex + 1)
+      return fail('corrupt', `Entries before ${first.index} are missing.`)
     this.#termWritten = this.term
     this.#persistedIndex = this.#lastIndex
     this.#nextToPersist = this.#lastIndex + 1
@@ -171,8 +195,16 @@ export class JournalMachine implements ProtocolMachine {
   }
 
   get hasEffects(): boolean {
-    return this.term !== this.#termWritten || this.#nextToPersist <= this.#lastIndex || this.#refused.length > 0 || this.#safeReads.length > 0 ||
-      this.#controls.length > 0 || this.#install !== null || (this.#isInstalling && this.decidedBehind.length > 0) || (!this.#isInstalling && this.#nextToApply <= this.#persistedIndex)
+    return (
+      this.term !== this.#termWritten ||
+      this.#nextToPersist <= this.#lastIndex ||
+      this.#refused.length > 0 ||
+      this.#safeReads.length > 0 ||
+      this.#controls.length > 0 ||
+      this.#install !== null ||
+      (this.#isInstalling && this.decidedBehind.length > 0) ||
+      (!this.#isInstalling && this.#nextToApply <= this.#persistedIndex)
+    )
   }
 
   drain(): Effects {
@@ -189,8 +221,16 @@ export class JournalMachine implements ProtocolMachine {
     this.#controls = []
     const events: MachineEvent[] = []
     return {
-      persist, send: [], install, apply, checkpoint: every > 0 && apply.length > 0 && (apply.at(-1)?.index ?? 1) % every === 0,
-      refused, safeReads, droppedReads: [], controls, events,
+      persist,
+      send: [],
+      install,
+      apply,
+      checkpoint: every > 0 && apply.length > 0 && (apply.at(-1)?.index ?? 1) % every === 0,
+      refused,
+      safeReads,
+      droppedReads: [],
+      controls,
+      events,
     }
   }
 
@@ -200,8 +240,15 @@ export class JournalMachine implements ProtocolMachine {
 
   status(): MachineStatus {
     return {
-      role: 'leader', isLeader: true, term: this.term, leaderId: this.#config.nodeId, firstIndex: this.#entries[0]?.index ?? this.#lastIndex + 1,
-      lastIndex: this.#lastIndex, persistedIndex: this.#persistedIndex, committedIndex: this.#persistedIndex, appliedIndex: this.#appliedIndex,
+      role: 'leader',
+      isLeader: true,
+      term: this.term,
+      leaderId: this.#config.nodeId,
+      firstIndex: this.#entries[0]?.index ?? this.#lastIndex + 1,
+      lastIndex: this.#lastIndex,
+      persistedIndex: this.#persistedIndex,
+      committedIndex: this.#persistedIndex,
+      appliedIndex: this.#appliedIndex,
     }
   }
 
@@ -210,7 +257,8 @@ export class JournalMachine implements ProtocolMachine {
   }
 
   entries(from: number, to: number): readonly LogEntryView[] {
-    return this.#entries.filter(({ index }) => index >= from && index < to)
+    return this.#entries
+      .filter(({ index }) => index >= from && index < to)
       .map(({ index, command }) => ({ index, term: this.term, kind: 'command', command }))
   }
 
@@ -219,7 +267,8 @@ export class JournalMachine implements ProtocolMachine {
     for (const { index, location } of this.#entries) {
       if (location === null) continue
       const record = this.#config.storage.read(location)
-      if (new ByteReader(record.payload).varint() !== index) throw new Error(`location ${location} does not hold entry ${index}`)
+      if (new ByteReader(record.payload).varint() !== index)
+        throw new Error(`location ${location} does not hold entry ${index}`)
     }
   }
 

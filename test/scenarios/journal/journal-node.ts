@@ -1,7 +1,13 @@
 /** A group of one on a disk that is in the hands of the test, and what another member would send it. */
 import { present, utf8Encode } from '../../../src/core/base'
 import type { Protocol, ReceivedSnapshot, SnapshotSource } from '../../../src/core/machine'
-import { decodeEnd, SNAPSHOT_RECORD_TYPES, type Driver, type DriverLimits, type ProposalOutcome } from '../../../src/runtime/driver'
+import {
+  decodeEnd,
+  SNAPSHOT_RECORD_TYPES,
+  type Driver,
+  type DriverLimits,
+  type ProposalOutcome,
+} from '../../../src/runtime/driver'
 import { Group, type GroupNode } from '../../group/group'
 import { ListMachine } from '../../group/list-machine'
 import type { MemoryDisk } from '../../group/memory-disk'
@@ -9,7 +15,11 @@ import { journalProtocol, type JournalMachine, type JournalOptions } from './jou
 
 /** Tiny, so that every snapshot has several chunks, every chunk its own write, and the log is short. */
 export const SMALL: Partial<DriverLimits> = {
-  snapshotChunkBytes: 7, snapshotWriteBytesMax: 10, snapshotAfterEntries: 4, snapshotExpansion: 0, trailingEntriesMax: 2,
+  snapshotChunkBytes: 7,
+  snapshotWriteBytesMax: 10,
+  snapshotAfterEntries: 4,
+  snapshotExpansion: 0,
+  trailingEntriesMax: 2,
 }
 
 export class JournalNode {
@@ -22,14 +32,21 @@ export class JournalNode {
   constructor(limits: Partial<DriverLimits> = SMALL, options: JournalOptions = {}, recordsPerSegment = 1) {
     const journal = journalProtocol(options)
     const protocol: Protocol<JournalMachine> = {
-      ...journal, recover: (config) => {
+      ...journal,
+      recover: (config) => {
         this.#snapshots = config.snapshots
         return journal.recover(config)
       },
     }
     this.#node = new Group({
-      ids: ['a'], protocol: () => protocol, limits, recordsPerSegment,
-      onRestored: (_id, index) => void this.restored.push(index), onStopped: (_id, code) => { this.stoppedBy = code },
+      ids: ['a'],
+      protocol: () => protocol,
+      limits,
+      recordsPerSegment,
+      onRestored: (_id, index) => void this.restored.push(index),
+      onStopped: (_id, code) => {
+        this.stoppedBy = code
+      },
     }).node('a')
   }
 
@@ -81,7 +98,11 @@ export class JournalNode {
   }
 
   ends(): number[] {
-    return this.disk.records().flatMap(({ type, payload }) => (type === SNAPSHOT_RECORD_TYPES.end ? [decodeEnd(payload)?.head.index ?? -1] : []))
+    return this.disk
+      .records()
+      .flatMap(({ type, payload }) =>
+        type === SNAPSHOT_RECORD_TYPES.end ? [decodeEnd(payload)?.head.index ?? -1] : [],
+      )
   }
 }
 
@@ -92,7 +113,17 @@ export function snapshotOf(commands: readonly string[], chunkBytes = 5): Receive
   const bytes = state.snapshot()
   const chunks: Uint8Array[] = []
   for (let at = 0; at === 0 || at < bytes.length; at += chunkBytes) chunks.push(bytes.subarray(at, at + chunkBytes))
-  return { head: { index: commands.length, meta: utf8Encode('theirs'), stateBytes: bytes.length, stateHash: state.hash(), chunks: chunks.length }, chunks }
+  return {
+    head: {
+      index: commands.length,
+      meta: utf8Encode('theirs'),
+      stateBytes: bytes.length,
+      stateHash: state.hash(),
+      chunks: chunks.length,
+    },
+    chunks,
+  }
 }
 
-export const numbered = (count: number, name: string): string[] => Array.from({ length: count }, (_, i) => `${name}${i}`)
+export const numbered = (count: number, name: string): string[] =>
+  Array.from({ length: count }, (_, i) => `${name}${i}`)

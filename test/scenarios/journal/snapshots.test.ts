@@ -46,7 +46,12 @@ describe('a snapshot that is taken', () => {
   })
 
   it('comes after enough bytes too, but not before they outweigh the state of the last one', () => {
-    const node = new JournalNode({ ...SMALL, snapshotAfterEntries: 1000, snapshotAfterBytes: 400, snapshotExpansion: 1 })
+    const node = new JournalNode({
+      ...SMALL,
+      snapshotAfterEntries: 1000,
+      snapshotAfterBytes: 400,
+      snapshotExpansion: 1,
+    })
     const at: number[] = []
     for (let i = 0; i < 60; i++) {
       node.write(1, 'x'.repeat(97))
@@ -58,7 +63,10 @@ describe('a snapshot that is taken', () => {
 
   it('comes where entries hold nothing for the state, too', () => {
     const node = new JournalNode({ ...SMALL, snapshotExpansion: 1 })
-    node.driver.machine.offered = { head: { ...snapshotOf(numbered(100, 'theirs')).head, chunks: 0, stateBytes: 1000 }, chunks: [] }
+    node.driver.machine.offered = {
+      head: { ...snapshotOf(numbered(100, 'theirs')).head, chunks: 0, stateBytes: 1000 },
+      chunks: [],
+    }
     node.driver.receive('b', new Uint8Array(1))
     node.settle()
     node.write(50, '')
@@ -79,7 +87,11 @@ describe('a snapshot that is taken', () => {
       const { newest } = node.driver.statistics().snapshots
       if (newest !== null && newest !== heads.at(-1)) heads.push(newest)
     }
-    expect(heads).toMatchObject([snapshotOf(numbered(3, 'c')), snapshotOf(numbered(6, 'c'))].map(({ head: { index, stateBytes, stateHash } }) => ({ index, stateBytes, stateHash })))
+    expect(heads).toMatchObject(
+      [snapshotOf(numbered(3, 'c')), snapshotOf(numbered(6, 'c'))].map(
+        ({ head: { index, stateBytes, stateHash } }) => ({ index, stateBytes, stateHash }),
+      ),
+    )
   })
 
   it('does not hold up the log of the protocol for longer than one write', () => {
@@ -102,7 +114,7 @@ describe('a snapshot that is taken', () => {
     node.write(4)
     const head = source.latest()
     if (head === null) throw new Error('no snapshot')
-    const chunks = Array.from({ length: head.chunks }, (_, chunk) => [...source.read(head, chunk) ?? []])
+    const chunks = Array.from({ length: head.chunks }, (_, chunk) => [...(source.read(head, chunk) ?? [])])
     expect(chunks.flat()).toEqual([...utf8Encode('c0;c1;c2;c3;')])
     expect([source.read(head, head.chunks), source.read(head, -1)]).toEqual([null, null])
     expect(node.driver.statistics().snapshots).toMatchObject({ sent: 1, bytesSent: 12 })
@@ -113,45 +125,48 @@ describe('a snapshot that is taken', () => {
 })
 
 describe('a crash while a snapshot is written', () => {
-  it.each([1, 3])('leaves the one before it or the new one, at every point of the write (segments of %i records)', (segment) => {
-    const prepare = (): JournalNode => {
-      const node = new JournalNode(SMALL, {}, segment)
-      node.write(4)
-      node.write(3, 'd')
-      // The eighth is applied and its snapshot begins.
-      node.propose('last')
-      node.flush()
-      node.disk.sync(1)
-      node.flush()
-      return node
-    }
-    const snapshots = new Set<number>()
-    // Before each write of the snapshot, with each number of its records that happen to be on the disk.
-    for (let writes = 0; ; writes++) {
-      let kept = 0
-      for (; ; kept++) {
-        const node = prepare()
-        for (let i = 0; i < writes; i++) {
-          node.disk.sync(1)
-          node.flush()
-        }
-        if (kept > node.disk.unsyncedRecords) break
-        node.driver.tick()
-        node.crash(kept)
-        expect(node.driver.status()).toMatchObject({ lastIndex: 8, persistedIndex: 8 })
-        node.settle()
-        expect(node.driver.status()).toMatchObject({ appliedIndex: 8 })
-        expect(node.state.commands).toEqual([...numbered(4, 'c'), ...numbered(3, 'd'), 'last'])
-        node.driver.machine.readAll()
-        snapshots.add(node.restored.at(-1) ?? 0)
-        node.write(9, 'e')
-        expect(node.state.commands).toHaveLength(17)
-        expect(node.driver.status().snapshotIndex).toBeGreaterThanOrEqual(16)
+  it.each([1, 3])(
+    'leaves the one before it or the new one, at every point of the write (segments of %i records)',
+    (segment) => {
+      const prepare = (): JournalNode => {
+        const node = new JournalNode(SMALL, {}, segment)
+        node.write(4)
+        node.write(3, 'd')
+        // The eighth is applied and its snapshot begins.
+        node.propose('last')
+        node.flush()
+        node.disk.sync(1)
+        node.flush()
+        return node
       }
-      if (kept === 1) break
-    }
-    expect([...snapshots].sort()).toEqual([4, 8])
-  })
+      const snapshots = new Set<number>()
+      // Before each write of the snapshot, with each number of its records that happen to be on the disk.
+      for (let writes = 0; ; writes++) {
+        let kept = 0
+        for (; ; kept++) {
+          const node = prepare()
+          for (let i = 0; i < writes; i++) {
+            node.disk.sync(1)
+            node.flush()
+          }
+          if (kept > node.disk.unsyncedRecords) break
+          node.driver.tick()
+          node.crash(kept)
+          expect(node.driver.status()).toMatchObject({ lastIndex: 8, persistedIndex: 8 })
+          node.settle()
+          expect(node.driver.status()).toMatchObject({ appliedIndex: 8 })
+          expect(node.state.commands).toEqual([...numbered(4, 'c'), ...numbered(3, 'd'), 'last'])
+          node.driver.machine.readAll()
+          snapshots.add(node.restored.at(-1) ?? 0)
+          node.write(9, 'e')
+          expect(node.state.commands).toHaveLength(17)
+          expect(node.driver.status().snapshotIndex).toBeGreaterThanOrEqual(16)
+        }
+        if (kept === 1) break
+      }
+      expect([...snapshots].sort()).toEqual([4, 8])
+    },
+  )
 
   it('keeps what the protocol must never forget, though its old records were given back', () => {
     const node = new JournalNode()
@@ -172,7 +187,9 @@ describe('a snapshot from another member', () => {
     node.offer(snapshotOf(theirs))
     node.flush()
     const reads: string[] = []
-    node.driver.read(new Uint8Array(0), (outcome) => { if (outcome.kind === 'answered') reads.push(String.fromCharCode(...outcome.reply)) })
+    node.driver.read(new Uint8Array(0), (outcome) => {
+      if (outcome.kind === 'answered') reads.push(String.fromCharCode(...outcome.reply))
+    })
     node.flush()
     expect(node.driver.status()).toMatchObject({ appliedIndex: 2, snapshotIndex: 0 })
     expect([node.state.commands, reads]).toEqual([['c0', 'c1'], ['2']])
@@ -274,7 +291,10 @@ describe('a change of the group', () => {
     const node = new JournalNode({ controlsWaitingMax: 2 })
     const outcomes: string[] = []
     const ask = (kind: 'change-members' | 'transfer-leadership', name: string): void => {
-      node.driver.control(kind === 'change-members' ? { kind, changes: [], mode: 'auto' } : { kind, to: null }, (outcome) => outcomes.push(`${name} ${outcome.kind}`))
+      node.driver.control(
+        kind === 'change-members' ? { kind, changes: [], mode: 'auto' } : { kind, to: null },
+        (outcome) => outcomes.push(`${name} ${outcome.kind}`),
+      )
     }
     ask('change-members', 'first')
     ask('transfer-leadership', 'second')
@@ -299,9 +319,17 @@ describe('a start', () => {
       again.append(records, () => undefined)
       again.sync()
       const result = Driver.open({
-        protocol: journalProtocol(), groupId: 'g', nodeId: 'a', members: [], timing: { tickMs: 10, electionTicks: 5, heartbeatTicks: 1 },
-        random: seededRandom(1), storage: again, recovered: again.records(), transport: { send: () => undefined, statistics: () => [] },
-        stateMachine: new ListMachine(), requestFlush: () => undefined,
+        protocol: journalProtocol(),
+        groupId: 'g',
+        nodeId: 'a',
+        members: [],
+        timing: { tickMs: 10, electionTicks: 5, heartbeatTicks: 1 },
+        random: seededRandom(1),
+        storage: again,
+        recovered: again.records(),
+        transport: { send: () => undefined, statistics: () => [] },
+        stateMachine: new ListMachine(),
+        requestFlush: () => undefined,
       })
       if (!result.ok) throw new Error(result.error.message)
     }
@@ -312,23 +340,30 @@ describe('a start', () => {
       return (error as Error).message
     }
   }
-  const without = (type: number) => (records: RecoveredRecord[]): RecoveredRecord[] => {
-    const at = records.findIndex((record) => record.type === type)
-    return records.filter((_, i) => i !== at)
-  }
+  const without =
+    (type: number) =>
+    (records: RecoveredRecord[]): RecoveredRecord[] => {
+      const at = records.findIndex((record) => record.type === type)
+      return records.filter((_, i) => i !== at)
+    }
 
   it('refuses a log whose snapshot is not whole, in words', () => {
     expect(damaged((records) => records)).toBe('opened')
     expect(damaged(without(SNAPSHOT_RECORD_TYPES.chunk))).toContain('lost a part')
     expect(damaged(without(SNAPSHOT_RECORD_TYPES.end))).toContain('missing')
-    expect(damaged((records) => [...records, { type: 250, payload: new Uint8Array(1), location: 99 }])).toContain('type 250')
-    expect(damaged((records) => [...records, { type: SNAPSHOT_RECORD_TYPES.end, payload: new Uint8Array(1), location: 99 }])).toContain('cannot be read')
-    const flip = (records: RecoveredRecord[]): RecoveredRecord[] => records.map((record) => {
-      if (record.type !== SNAPSHOT_RECORD_TYPES.chunk) return record
-      const payload = record.payload.slice()
-      payload[payload.length - 1] = 120
-      return { ...record, payload }
-    })
+    expect(damaged((records) => [...records, { type: 250, payload: new Uint8Array(1), location: 99 }])).toContain(
+      'type 250',
+    )
+    expect(
+      damaged((records) => [...records, { type: SNAPSHOT_RECORD_TYPES.end, payload: new Uint8Array(1), location: 99 }]),
+    ).toContain('cannot be read')
+    const flip = (records: RecoveredRecord[]): RecoveredRecord[] =>
+      records.map((record) => {
+        if (record.type !== SNAPSHOT_RECORD_TYPES.chunk) return record
+        const payload = record.payload.slice()
+        payload[payload.length - 1] = 120
+        return { ...record, payload }
+      })
     expect(damaged(flip)).toContain('not the state that was written')
   })
 })

@@ -1,4 +1,7 @@
-/** Lines that start in the first column are commands, the indented lines under each are what must happen. REWRITE=1 writes those anew. */
+/**
+ * Lines that start in the first column are commands, the indented lines under each are what must happen. REWRITE=1
+ * writes those anew.
+ */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { present, toJson, utf8Decode, utf8Encode } from '../../../src/core/base'
@@ -13,7 +16,10 @@ function story(): (line: string) => string[] {
   let isolated = ''
   group.passes = ({ from, to, bytes }) => {
     const [message, isLost] = [decodeMessage(bytes), from === isolated || to === isolated]
-    if (message?.kind === 'updates') sent.push(`${isLost ? 'lost ' : ''}${from}->${to} ${message.updates.map(({ update }) => `${dotText(update.dot)} after [${vectorText(update.after)}]`).join(', ')}`)
+    if (message?.kind === 'updates')
+      sent.push(
+        `${isLost ? 'lost ' : ''}${from}->${to} ${message.updates.map(({ update }) => `${dotText(update.dot)} after [${vectorText(update.after)}]`).join(', ')}`,
+      )
     return !isLost
   }
   const isolate = (id: string): string[] => {
@@ -26,19 +32,30 @@ function story(): (line: string) => string[] {
     isolate,
     heal: () => isolate(''),
     put: (id, key, value) => [group.put(id, key, value)],
-    replace: (id, key, value) => [group.operate(id, { kind: 'replace', key, value: utf8Encode(value), context: present(contexts.get(id), 'a read before') })],
+    replace: (id, key, value) => [
+      group.operate(id, {
+        kind: 'replace',
+        key,
+        value: utf8Encode(value),
+        context: present(contexts.get(id), 'a read before'),
+      }),
+    ],
     add: (id, key, delta) => [group.operate(id, { kind: 'add', key, delta: Number(delta) }).replace('number', 'done')],
-    count: (id, key) => [group.query(id, { kind: 'count', key })].map((reply) => (reply.kind === 'number' ? String(reply.value) : reply.kind)),
+    count: (id, key) =>
+      [group.query(id, { kind: 'count', key })].map((reply) =>
+        reply.kind === 'number' ? String(reply.value) : reply.kind,
+      ),
     get: (id, key) => {
       const reply = group.query(id, { kind: 'versions', key })
       if (reply.kind !== 'versions') return [reply.kind]
       contexts.set(id, reply.context)
       return reply.versions.map(({ dot, value }) => `${(value && utf8Decode(value)) ?? 'deleted'} by ${dotText(dot)}`)
     },
-    status: () => IDS.map((id) => {
-      const { onlyHere, conflicts } = present(group.at(id).describe().store, 'a store')
-      return `${id} has [${vectorText(group.at(id).member.replica.applied)}], ${toJson(onlyHere.updates)} on this disk only, conflicts: ${conflicts.open} open, ${conflicts.settled} settled`
-    }),
+    status: () =>
+      IDS.map((id) => {
+        const { onlyHere, conflicts } = present(group.at(id).describe().store, 'a store')
+        return `${id} has [${vectorText(group.at(id).member.replica.applied)}], ${toJson(onlyHere.updates)} on this disk only, conflicts: ${conflicts.open} open, ${conflicts.settled} settled`
+      }),
   }
   return (line) => {
     const [command = '', id = '', key = '', value = ''] = line.split(' ')
@@ -50,7 +67,9 @@ function story(): (line: string) => string[] {
 it('a partition heals with a conflict', () => {
   const file = new URL('partition-heals.txt', import.meta.url)
   const run = story()
-  const lines = readFileSync(file, 'utf8').split('\n').filter((line) => !line.startsWith(' '))
+  const lines = readFileSync(file, 'utf8')
+    .split('\n')
+    .filter((line) => !line.startsWith(' '))
   const told = lines.map((line) => (/^\w/.test(line) ? [line, ...run(line)].join('\n  ') : line)).join('\n')
   if (process.env['REWRITE'] === '1') writeFileSync(file, told)
   expect(told).toBe(readFileSync(file, 'utf8'))

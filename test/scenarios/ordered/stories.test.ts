@@ -4,7 +4,10 @@ import { encodeMessage, type Message } from '../../../src/core/replication/order
 import { MemoryDisk } from '../../group/memory-disk'
 import { Story } from './story'
 
-const ROUTES = [{ name: 'primary-backup', reader: 'n1' }, { name: 'chain', reader: 'n3' }] as const
+const ROUTES = [
+  { name: 'primary-backup', reader: 'n1' },
+  { name: 'chain', reader: 'n3' },
+] as const
 let story: Story
 let group: Story['group']
 
@@ -33,7 +36,9 @@ function ask(id: string, control: Control): ReturnType<Story['outcome']> {
 }
 
 describe.each(ROUTES)('members of $name', ({ name }) => {
-  beforeEach(() => { begin(name, { limits: { trailingEntriesMax: 0, snapshotChunkBytes: 1 } }) })
+  beforeEach(() => {
+    begin(name, { limits: { trailingEntriesMax: 0, snapshotChunkBytes: 1 } })
+  })
 
   it('die one after the other, and a write that waited for them is answered', () => {
     for (const id of ['n3', 'n2']) {
@@ -92,13 +97,25 @@ describe.each(ROUTES)('members of $name', ({ name }) => {
 })
 
 describe.each(ROUTES)('an operator of $name', ({ name }) => {
-  beforeEach(() => { begin(name, { limits: { trailingEntriesMax: 0, snapshotChunkBytes: 1 } }) })
+  beforeEach(() => {
+    begin(name, { limits: { trailingEntriesMax: 0, snapshotChunkBytes: 1 } })
+  })
 
   it('adds a member, which a snapshot fills, makes it the first, and cannot remove the last one', () => {
-    const without = (...ids: string[]): Control => ({ kind: 'change-members', mode: 'auto', changes: ids.map((id) => ({ kind: 'remove', id })) })
+    const without = (...ids: string[]): Control => ({
+      kind: 'change-members',
+      mode: 'auto',
+      changes: ids.map((id) => ({ kind: 'remove', id })),
+    })
     for (const node of group.all) node.snapshot()
     const added = group.join('n4')
-    expect(ask('n1', { kind: 'change-members', mode: 'auto', changes: [{ kind: 'set', id: 'n4', address: 'n4', member: 'voter', promote: false }] })).toEqual({ kind: 'done' })
+    expect(
+      ask('n1', {
+        kind: 'change-members',
+        mode: 'auto',
+        changes: [{ kind: 'set', id: 'n4', address: 'n4', member: 'voter', promote: false }],
+      }),
+    ).toEqual({ kind: 'done' })
     expect(added.driver.statistics().snapshots.installed).toBe(1)
     expect(ask('n1', { kind: 'transfer-leadership', to: 'n4' })).toEqual({ kind: 'done' })
     expect(ask('n4', without('n1', 'n2', 'n3'))).toEqual({ kind: 'done' })
@@ -116,7 +133,16 @@ describe.each(ROUTES)('an operator of $name', ({ name }) => {
     story.run(40)
     for (const node of group.all) node.restart()
     story.run()
-    expect(group.all.map(({ machine, events }) => [machine.status().lastIndex, events.some(({ kind }) => kind === 'forgot')])).toEqual([[3, true], [5, false], [5, false]])
+    expect(
+      group.all.map(({ machine, events }) => [
+        machine.status().lastIndex,
+        events.some(({ kind }) => kind === 'forgot'),
+      ]),
+    ).toEqual([
+      [3, true],
+      [5, false],
+      [5, false],
+    ])
   })
 
   it('sees a member join although the one before it gets nowhere', () => {
@@ -132,12 +158,19 @@ describe.each(ROUTES)('an operator of $name', ({ name }) => {
     group.node('n3').isDiskHeld = true
     story.write('n1', 'b')
     story.run(2)
-    expect(group.all.flatMap(({ machine }) => machine.describe().peers.map(({ id, lag }) => [id, lag.entries]))).toEqual([['n2', 0n], ['n3', 1n]])
+    expect(
+      group.all.flatMap(({ machine }) => machine.describe().peers.map(({ id, lag }) => [id, lag.entries])),
+    ).toEqual([
+      ['n2', 0n],
+      ['n3', 1n],
+    ])
   })
 })
 
 describe.each(ROUTES)('a strong read of $name', ({ name, reader }) => {
-  beforeEach(() => { begin(name) })
+  beforeEach(() => {
+    begin(name)
+  })
 
   it('waits for every member, and no answer to an earlier round will do', () => {
     group.loses = ({ kind, from }) => kind === 'confirmed' && from === 'n2'
@@ -180,17 +213,35 @@ describe.each(ROUTES)('a strong read of $name', ({ name, reader }) => {
   })
 })
 
-const ENTRIES = { kind: 'entries', epoch: 1, attempt: 0, previous: 2, previousEpoch: 1, committed: 2, entries: [] } as const
+const ENTRIES = {
+  kind: 'entries',
+  epoch: 1,
+  attempt: 0,
+  previous: 2,
+  previousEpoch: 1,
+  committed: 2,
+  entries: [],
+} as const
 const HEAD = { index: 9, meta: Uint8Array.of(1), stateBytes: 0, stateHash: '', chunks: 0 }
 
 it.each<[string, FrameRefusal, string, Message]>([
   ['entries from behind', 'second-leader', 'n3', ENTRIES],
   ['an epoch that nobody has reached', 'epoch-out-of-reach', 'n1', { ...ENTRIES, epoch: 2 ** 50 }],
-  ['entries with a gap', 'contradiction', 'n1', { ...ENTRIES, entries: [{ index: 4, term: 1, kind: 'no-op', data: new Uint8Array() }] }],
+  [
+    'entries with a gap',
+    'contradiction',
+    'n1',
+    { ...ENTRIES, entries: [{ index: 4, term: 1, kind: 'no-op', data: new Uint8Array() }] },
+  ],
   ['another past', 'contradiction', 'n1', { ...ENTRIES, previousEpoch: 0 }],
   ['more stored than sent', 'index-out-of-reach', 'n3', { kind: 'stored', epoch: 1, index: 3, own: 3 }],
   ['a round that never began', 'contradiction', 'n3', { kind: 'confirmed', epoch: 1, round: 1 }],
-  ['a snapshot without a state', 'no-data', 'n1', { kind: 'snapshot-chunk', epoch: 1, chunk: 0, head: HEAD, data: new Uint8Array() }],
+  [
+    'a snapshot without a state',
+    'no-data',
+    'n1',
+    { kind: 'snapshot-chunk', epoch: 1, chunk: 0, head: HEAD, data: new Uint8Array() },
+  ],
 ])('the middle of a chain refuses %s, and goes on', (_what, refusal, from, message) => {
   begin('chain')
   group.node('n2').driver.receive(from, encodeMessage(message))
@@ -212,5 +263,7 @@ it('the head of a chain of five sends each value once', () => {
   begin('chain', { ids: ['n1', 'n2', 'n3', 'n4', 'n5'] })
   group.sent.length = 0
   for (let i = 0; i < 20; i++) story.write('n1', 'v'.repeat(256))
-  expect(group.sent.filter(({ from }) => from === 'n1').reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThan(1.1 * 20 * 256)
+  expect(group.sent.filter(({ from }) => from === 'n1').reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThan(
+    1.1 * 20 * 256,
+  )
 })

@@ -1,6 +1,12 @@
 /** Three members in memory, and a configuration group that decides when the test lets it. */
 import { present } from '../../../src/core/base'
-import { decodeConfiguration, orderedProtocol, type Configuration, type OrderedMachine, type OrderedName } from '../../../src/core/replication/ordered'
+import {
+  decodeConfiguration,
+  orderedProtocol,
+  type Configuration,
+  type OrderedMachine,
+  type OrderedName,
+} from '../../../src/core/replication/ordered'
 import { Group, type GroupOptions, type Outcome } from '../../group/group'
 
 export class Story {
@@ -12,7 +18,14 @@ export class Story {
   #held: Uint8Array | null = null
 
   constructor(name: OrderedName, options: Partial<GroupOptions<OrderedMachine>> = {}) {
-    this.group = new Group({ protocol: () => orderedProtocol(name), ids: ['n1', 'n2', 'n3'], onReconfigure: (id, { next }) => { if (!this.apart.has(id)) this.requests.push(next) }, ...options })
+    this.group = new Group({
+      protocol: () => orderedProtocol(name),
+      ids: ['n1', 'n2', 'n3'],
+      onReconfigure: (id, { next }) => {
+        if (!this.apart.has(id)) this.requests.push(next)
+      },
+      ...options,
+    })
     this.run(5)
   }
 
@@ -27,8 +40,10 @@ export class Story {
   run(ticks = 20): void {
     for (let i = 0; i < ticks; i++) {
       this.group.run()
-      for (const next of this.requests.splice(0)) if (this.#held === null || decodeConfiguration(next)?.epoch === this.configuration.epoch + 1) this.#held = next
-      for (const { id, isUp, driver } of this.group.all) if (this.#held !== null && isUp && !this.apart.has(id)) driver.told(this.#held)
+      for (const next of this.requests.splice(0))
+        if (this.#held === null || decodeConfiguration(next)?.epoch === this.configuration.epoch + 1) this.#held = next
+      for (const { id, isUp, driver } of this.group.all)
+        if (this.#held !== null && isUp && !this.apart.has(id)) driver.told(this.#held)
       this.group.settle()
     }
   }

@@ -6,14 +6,22 @@ import { PbftGroup } from '../../group/pbft'
 
 let group: PbftGroup
 
-afterEach(() => { expect(group.violation).toBeNull() })
+afterEach(() => {
+  expect(group.violation).toBeNull()
+})
 
 const HEARTBEAT_TICKS = 3
 const ROUNDS = 20
-const isOf = (id: string) => (packet: Packet): boolean => packet.from === id || packet.to === id
+const isOf =
+  (id: string) =>
+  (packet: Packet): boolean =>
+    packet.from === id || packet.to === id
 
 /** Frames travel and turns end until nothing moves; of the disks only those that `isWriting` write. */
-function move(isWriting: (node: GroupNode<PbftMachine>) => boolean, isLost: (packet: Packet) => boolean = () => false): void {
+function move(
+  isWriting: (node: GroupNode<PbftMachine>) => boolean,
+  isLost: (packet: Packet) => boolean = () => false,
+): void {
   for (let round = 0; round < ROUNDS; round++) {
     for (const node of group.all) {
       node.flush()
@@ -89,7 +97,10 @@ describe('a replica whose disk is still busy, asked by a status', () => {
     }
     const opened: Packet[] = []
     pass(2 * HEARTBEAT_TICKS)
-    move((node) => node !== primary, (packet) => packet.kind === 'new-view' && opened.push(packet) > 0)
+    move(
+      (node) => node !== primary,
+      (packet) => packet.kind === 'new-view' && opened.push(packet) > 0,
+    )
     expect(primary.disk.pendingWrites).toBeGreaterThan(0)
     expect(opened.map(({ to }) => to)).toEqual([])
     group.settle()

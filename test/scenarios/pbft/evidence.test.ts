@@ -11,16 +11,30 @@ const OTHERS = ['n1', 'n2', 'n3']
 
 it('a liar that proves its lie in a view that no one reaches does not get away with one in this view', () => {
   const group = new PbftGroup({ liars: ['n0'] })
-  const liar = new Group('group', 'n0', group.all.map(({ id }) => id), group.keys.signerOf('n0'))
+  const liar = new Group(
+    'group',
+    'n0',
+    group.all.map(({ id }) => id),
+    group.keys.signerOf('n0'),
+  )
   const batchOf = (command: string): Uint8Array => encodeBatch([makeItem(liar, 'command', utf8Encode(command))])
   const proposal = (view: number, command: string): Proposal => {
     const about = { view, sequence: 1, digest: liar.batchDigest(1, batchOf(command)) }
     return { ...about, signature: liar.sign(encodeStatement(0, { kind: 'pre-prepare', ...about })) }
   }
-  const say = (kind: string, bytes: Uint8Array): void => { for (const to of OTHERS) group.deliver({ from: 'n0', to, kind, bytes }) }
+  const say = (kind: string, bytes: Uint8Array): void => {
+    for (const to of OTHERS) group.deliver({ from: 'n0', to, kind, bytes })
+  }
   const prePrepare = (command: string): void => {
     const { view, sequence, digest, signature } = proposal(0, command)
-    say('pre-prepare', encodeStatementFrame(encodeStatement(0, { kind: 'pre-prepare', view, sequence, digest }), signature, batchOf(command)))
+    say(
+      'pre-prepare',
+      encodeStatementFrame(
+        encodeStatement(0, { kind: 'pre-prepare', view, sequence, digest }),
+        signature,
+        batchOf(command),
+      ),
+    )
   }
   group.proposed.add('a')
   group.proposed.add('b')
@@ -48,10 +62,20 @@ it('a liar that proves its lie in a view that no one reaches does not get away w
 
 it('a liar leads nobody who left a view alone any further, though it proves that it lied in the next one', () => {
   const group = new PbftGroup({ liars: ['n1'] })
-  const liar = new Group('group', 'n1', group.all.map(({ id }) => id), group.keys.signerOf('n1'))
+  const liar = new Group(
+    'group',
+    'n1',
+    group.all.map(({ id }) => id),
+    group.keys.signerOf('n1'),
+  )
   const say = (message: Unsigned): void => {
     const signed = encodeBody(1, message)
-    group.deliver({ from: 'n1', to: 'n2', kind: message.kind, bytes: encodeStatementFrame(signed, liar.sign(signed), null) })
+    group.deliver({
+      from: 'n1',
+      to: 'n2',
+      kind: message.kind,
+      bytes: encodeStatementFrame(signed, liar.sign(signed), null),
+    })
   }
   // What waits at n2 reaches nobody, so that it gives up on the view, and the liar does so with it.
   group.request('a', ['n2'])

@@ -50,13 +50,19 @@ describe('a replica that fetches a snapshot', () => {
 })
 
 describe('a correct primary', () => {
-  it.each([['the primary', ['n0']], ['the backups', ['n1', 'n2']]])('serves clients while a liar floods %s with markers', (_whom, targets) => {
+  it.each([
+    ['the primary', ['n0']],
+    ['the backups', ['n1', 'n2']],
+  ])('serves clients while a liar floods %s with markers', (_whom, targets) => {
     begin({ liars: ['n3'], limits: { appendBytesMax: 16 } })
     const liar = new Group('group', 'n3', ALL, group.keys.signerOf('n3'))
     const flood = (step: number): void => {
-      const items = encodeBatch(Array.from({ length: 20 }, (_, i) => makeItem(liar, 'marker', utf8Encode(`${step} ${i}`))))
+      const items = encodeBatch(
+        Array.from({ length: 20 }, (_, i) => makeItem(liar, 'marker', utf8Encode(`${step} ${i}`))),
+      )
       const signed = encodeBody(liar.me, { kind: 'request', items })
-      for (const to of targets) group.send({ from: 'n3', to, kind: 'request', bytes: encodeStatementFrame(signed, liar.sign(signed), null) })
+      for (const to of targets)
+        group.send({ from: 'n3', to, kind: 'request', bytes: encodeStatementFrame(signed, liar.sign(signed), null) })
     }
     runDelayed(100, 1, flood)
     const outcomes = ask('a', ['n1'])
@@ -75,7 +81,9 @@ describe('a correct primary', () => {
 
   it('keeps its view on a slow network after the timeout has doubled', () => {
     begin()
-    runDelayed(120, 8, (step) => { if (step % 12 === 0) ask(`a${step}`) })
+    runDelayed(120, 8, (step) => {
+      if (step % 12 === 0) ask(`a${step}`)
+    })
     expect(views()).toEqual([1, 1, 1, 1])
     expect(group.node('n1').state.commands).toHaveLength(10)
   })

@@ -7,11 +7,13 @@ import { PbftGroup } from '../../group/pbft'
 const IDS = ['n0', 'n1', 'n2', 'n3']
 
 function signers(): Map<string, Signer> {
-  return new Map([...generateGroupKeys(IDS)].map(([id, keys]) => {
-    const signer = signerOf(keys)
-    if (!signer.ok) throw new Error(signer.error.message)
-    return [id, signer.value]
-  }))
+  return new Map(
+    [...generateGroupKeys(IDS)].map(([id, keys]) => {
+      const signer = signerOf(keys)
+      if (!signer.ok) throw new Error(signer.error.message)
+      return [id, signer.value]
+    }),
+  )
 }
 
 describe('with Ed25519 keys and SHA-256', () => {
@@ -38,22 +40,44 @@ describe('with Ed25519 keys and SHA-256', () => {
     group.behave('n0', 'equivocate')
     for (let i = 0; i < 6; i++) group.request(`a${i}`, IDS)
     group.run(60)
-    const proofs = group.correct.flatMap(({ events }) => events.flatMap((event) => (event.kind === 'misbehaviour' && event.proof ? [event.proof] : [])))
+    const proofs = group.correct.flatMap(({ events }) =>
+      events.flatMap((event) => (event.kind === 'misbehaviour' && event.proof ? [event.proof] : [])),
+    )
     expect(proofs.length).toBeGreaterThan(0)
-    const verify = (id: string, bytes: Uint8Array, signature: Uint8Array): boolean => keys.get('n1')?.verify(id, bytes, signature) === true
+    const verify = (id: string, bytes: Uint8Array, signature: Uint8Array): boolean =>
+      keys.get('n1')?.verify(id, bytes, signature) === true
     for (const proof of proofs) {
       expect(provenLiar('group', IDS, verify, proof)).toBe('n0')
       expect(provenLiar('another group', IDS, verify, proof)).toBeNull()
-      for (let at = 0; at < proof.length; at += 7) expect(provenLiar('group', IDS, verify, proof.map((byte, i) => (i === at ? byte ^ 1 : byte)))).toBeNull()
+      for (let at = 0; at < proof.length; at += 7)
+        expect(
+          provenLiar(
+            'group',
+            IDS,
+            verify,
+            proof.map((byte, i) => (i === at ? byte ^ 1 : byte)),
+          ),
+        ).toBeNull()
       // One statement, told twice.
-      expect(provenLiar('group', IDS, verify, Uint8Array.of(...proof.subarray(0, proof.length / 2), ...proof.subarray(0, proof.length / 2)))).toBeNull()
+      expect(
+        provenLiar(
+          'group',
+          IDS,
+          verify,
+          Uint8Array.of(...proof.subarray(0, proof.length / 2), ...proof.subarray(0, proof.length / 2)),
+        ),
+      ).toBeNull()
     }
   })
 
   it('refuses a replica that signs with a key of its own making', () => {
     const right = signers()
     const wrong = signers()
-    const group = new PbftGroup({ seed: 3, signers: new Map([...right, ['n3', wrong.get('n3') ?? right.get('n3') as Signer]]), liars: ['n3'] })
+    const group = new PbftGroup({
+      seed: 3,
+      signers: new Map([...right, ['n3', wrong.get('n3') ?? (right.get('n3') as Signer)]]),
+      liars: ['n3'],
+    })
     for (let i = 0; i < 6; i++) group.request(`a${i}`, IDS)
     group.run(10)
     expect(group.violation).toBeNull()

@@ -21,37 +21,45 @@ function begin(history: readonly string[] = HISTORY): void {
 
 function handOver(isLost?: (packet: Packet) => boolean): void {
   const primary = group.all.find(({ machine }) => machine.status().isLeader)
-  if (primary) group.node(primary.id).driver.control({ kind: 'transfer-leadership', to: null }, () => { /* seen by the views */ })
+  if (primary)
+    group.node(primary.id).driver.control({ kind: 'transfer-leadership', to: null }, () => {
+      /* seen by the views */
+    })
   group.run(60, isLost)
 }
 
-const accused = (): string[] => group.all.flatMap(({ events }) => events.flatMap((event) => (event.kind === 'misbehaviour' ? [event.nodeId] : [])))
-const votes = ({ from, kind }: Packet, node: GroupNode<PbftMachine>): boolean => from === node.id && ['pre-prepare', 'prepare', 'commit', 'view-change', 'new-view'].includes(kind)
+const accused = (): string[] =>
+  group.all.flatMap(({ events }) => events.flatMap((event) => (event.kind === 'misbehaviour' ? [event.nodeId] : [])))
+const votes = ({ from, kind }: Packet, node: GroupNode<PbftMachine>): boolean =>
+  from === node.id && ['pre-prepare', 'prepare', 'commit', 'view-change', 'new-view'].includes(kind)
 
 describe('a replica that lost its disk', () => {
-  it.each(['n0', 'n1', 'n2', 'n3'])('gets everything back at once, and votes after a hand-over and a checkpoint, in an idle group too: %s', (id) => {
-    begin()
-    const node = group.node(id)
-    group.refill(node.id)
-    let said = 0
-    group.run(30, (packet) => {
-      said += votes(packet, node) ? 1 : 0
-      return false
-    })
-    expect(node.state.commands).toEqual(HISTORY)
-    expect(node.machine.isRefilling).toBe(true)
-    expect(said).toBe(0)
-    handOver()
-    group.run(60)
-    expect(node.machine).toMatchObject({ isRefilling: false, isInView: true })
-    // From now on the others can do without one of themselves.
-    group.node(id === 'n1' ? 'n2' : 'n1').crash()
-    group.request('g', [id])
-    group.run(200)
-    expect(node.state.commands.at(-1)).toBe('g')
-    expect(accused()).toEqual([])
-    expect(group.violation).toBeNull()
-  })
+  it.each(['n0', 'n1', 'n2', 'n3'])(
+    'gets everything back at once, and votes after a hand-over and a checkpoint, in an idle group too: %s',
+    (id) => {
+      begin()
+      const node = group.node(id)
+      group.refill(node.id)
+      let said = 0
+      group.run(30, (packet) => {
+        said += votes(packet, node) ? 1 : 0
+        return false
+      })
+      expect(node.state.commands).toEqual(HISTORY)
+      expect(node.machine.isRefilling).toBe(true)
+      expect(said).toBe(0)
+      handOver()
+      group.run(60)
+      expect(node.machine).toMatchObject({ isRefilling: false, isInView: true })
+      // From now on the others can do without one of themselves.
+      group.node(id === 'n1' ? 'n2' : 'n1').crash()
+      group.request('g', [id])
+      group.run(200)
+      expect(node.state.commands.at(-1)).toBe('g')
+      expect(accused()).toEqual([])
+      expect(group.violation).toBeNull()
+    },
+  )
 
   it('stays silent over restarts until then', () => {
     begin()
@@ -118,33 +126,51 @@ describe('a replica that lost its disk', () => {
   })
 })
 
-/** Anything may happen, one refill after the other; then the network heals, and everything is executed everywhere. Returns what was broken. */
+/**
+ * Anything may happen, one refill after the other; then the network heals, and everything is executed everywhere.
+ * Returns what was broken.
+ */
 function randomRun(seed: number): unknown {
   const liar = `n${seed % 4}`
   group = new PbftGroup({ seed, liars: [liar] })
   const { random } = group
   const any = <Item>(items: readonly Item[]): Item => items[random.integer(0, items.length)] as Item
   const commands: string[] = []
-  const waits = (): boolean => group.correct.some(({ machine, state }) => machine.isRefilling || state.commands.length < commands.length)
+  const waits = (): boolean =>
+    group.correct.some(({ machine, state }) => machine.isRefilling || state.commands.length < commands.length)
   group.behave(liar, any(['equivocate', 'forge', 'silent', 'withhold', 'replay', 'garbage']))
   const loss = random.next() * 0.2
   for (let step = 0; step < STEPS; step++) {
     const node = any(group.all)
     const draw = random.next()
-    if (draw < 0.01 && node.id !== liar && !group.correct.some(({ machine }) => machine.isRefilling)) group.refill(node.id)
+    if (draw < 0.01 && node.id !== liar && !group.correct.some(({ machine }) => machine.isRefilling))
+      group.refill(node.id)
     else if (draw < 0.03) node.crash(random.integer(0, 4))
     else if (draw < 0.08) node.restart()
-    else if (draw < 0.14) group.request(commands[commands.push(`c${step}`) - 1] as string, group.all.filter(() => random.next() < 0.6).map(({ id }) => id))
+    else if (draw < 0.14)
+      group.request(
+        commands[commands.push(`c${step}`) - 1] as string,
+        group.all.filter(() => random.next() < 0.6).map(({ id }) => id),
+      )
     else if (draw < 0.28) node.tick()
     else if (draw < 0.45) node.sync(random.next() < 0.7 ? undefined : 1)
-    else for (const packet of group.packets.splice(random.next() < 0.7 ? 0 : random.integer(0, group.packets.length + 1), 4)) if (random.next() >= loss) group.deliver(packet)
+    else
+      for (const packet of group.packets.splice(
+        random.next() < 0.7 ? 0 : random.integer(0, group.packets.length + 1),
+        4,
+      ))
+        if (random.next() >= loss) group.deliver(packet)
     for (const each of group.all) if (random.next() < 0.8) each.flush()
   }
   for (const node of group.all) node.restart()
   // Beside a replica that is refilled, a liar is one fault too many for progress. Safety has stood both.
   group.behave(liar, 'honest')
   for (let i = 0; i < HEALED_ROUNDS_MAX && waits(); i++) {
-    for (const command of commands) group.request(command, group.correct.map(({ id }) => id))
+    for (const command of commands)
+      group.request(
+        command,
+        group.correct.map(({ id }) => id),
+      )
     handOver()
   }
   return group.violation ?? (waits() ? 'No progress after the network healed.' : null)

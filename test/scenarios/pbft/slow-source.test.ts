@@ -4,14 +4,22 @@ import { PbftGroup } from '../../group/pbft'
 
 let group: PbftGroup
 
-afterEach(() => { expect(group.violation).toBeNull() })
+afterEach(() => {
+  expect(group.violation).toBeNull()
+})
 
 const COMMANDS = 60
 /** Ticks between two chunks: a little less than a replica waits for the next one. */
 const PAUSE_TICKS = 15
-const isOf = (id: string) => (packet: Packet): boolean => packet.from === id || packet.to === id
+const isOf =
+  (id: string) =>
+  (packet: Packet): boolean =>
+    packet.from === id || packet.to === id
 
-/** n3 was away; n1 is the first that it asks, and lets it wait as long as it can for each chunk of the state. The ticks until n3 has everything. */
+/**
+ * n3 was away; n1 is the first that it asks, and lets it wait as long as it can for each chunk of the state. The ticks
+ * until n3 has everything.
+ */
 function ticksBehind(ticksMax: number): number {
   const n3 = group.node('n3')
   const held: Packet[] = []

@@ -17,7 +17,7 @@ describe('the normal case', () => {
     expect(lists()).toEqual(['a', 'a', 'a', 'a'])
     expect(ALL.map((id) => replyOf(outcomes.get(id)))).toEqual(['0', '0', '0', '0'])
     // Three backups pass the request on; one pre-prepare to each; every backup prepares, everyone commits.
-    expect(Object.fromEntries(kinds)).toEqual({ 'request': 3, 'pre-prepare': 3, 'prepare': 9, 'commit': 12 })
+    expect(Object.fromEntries(kinds)).toEqual({ request: 3, 'pre-prepare': 3, prepare: 9, commit: 12 })
   })
 
   it('executes equal bytes once, and answers who asks again with the reply of the state machine', () => {
@@ -75,7 +75,10 @@ describe('reads', () => {
     ask('a')
     group.settle()
     const answers: (string | null)[] = []
-    for (const id of ALL) group.node(id).driver.read(new Uint8Array(0), (outcome) => { answers.push(outcome.kind === 'answered' ? utf8Decode(outcome.reply) : outcome.kind) })
+    for (const id of ALL)
+      group.node(id).driver.read(new Uint8Array(0), (outcome) => {
+        answers.push(outcome.kind === 'answered' ? utf8Decode(outcome.reply) : outcome.kind)
+      })
     group.settle()
     expect(answers).toEqual(['1', '1', '1', '1'])
   })
@@ -84,7 +87,9 @@ describe('reads', () => {
     begin()
     let answer: string | null = null
     ask('a', ['n0'])
-    group.node('n3').driver.read(new Uint8Array(0), (outcome) => { answer = outcome.kind === 'answered' ? utf8Decode(outcome.reply) : outcome.kind })
+    group.node('n3').driver.read(new Uint8Array(0), (outcome) => {
+      answer = outcome.kind === 'answered' ? utf8Decode(outcome.reply) : outcome.kind
+    })
     group.settle(isOf('n3'))
     expect(answer).toBeNull()
     group.run(12)
@@ -114,8 +119,13 @@ describe('a primary that equivocates', () => {
         ask(`${behaviour}${i}`)
         group.run(4)
       }
-      const accused = group.correct.flatMap((node) => node.events.flatMap((event) => (event.kind === 'misbehaviour' ? [event.nodeId] : [])))
-      expect(accused.filter((id) => id !== 'n3'), behaviour).toEqual([])
+      const accused = group.correct.flatMap((node) =>
+        node.events.flatMap((event) => (event.kind === 'misbehaviour' ? [event.nodeId] : [])),
+      )
+      expect(
+        accused.filter((id) => id !== 'n3'),
+        behaviour,
+      ).toEqual([])
       expect(new Set(lists()).size, behaviour).toBe(1)
       expect(group.node('n0').state.commands, behaviour).toHaveLength(30)
       expect(group.violation).toBeNull()
@@ -164,7 +174,12 @@ describe('checkpoints', () => {
     expect(group.node('n3').state.commands).toEqual([])
     group.run(40)
     expect(lists()[3]).toBe(lists()[0])
-    expect(group.node('n3').machine.trace.since(0).some((entry) => entry.kind === 'installed')).toBe(true)
+    expect(
+      group
+        .node('n3')
+        .machine.trace.since(0)
+        .some((entry) => entry.kind === 'installed'),
+    ).toBe(true)
     // It takes part again: without n0's help nothing would be decided.
     group.node('n1').crash()
     ask('again', ['n0', 'n2', 'n3'])
@@ -227,14 +242,21 @@ describe('old frames', () => {
     group.settle((packet) => packet.kind === 'prepare')
     expect(group.node('n1').machine.status().committedIndex).toBe(0)
     expect(decodeFrame(prepare.bytes)?.message.kind).toBe('prepare')
-    expect(group.node('n1').machine.trace.since(0).some((entry) => entry.kind === 'prepared')).toBe(false)
+    expect(
+      group
+        .node('n1')
+        .machine.trace.since(0)
+        .some((entry) => entry.kind === 'prepared'),
+    ).toBe(false)
   })
 })
 
 describe('an operator', () => {
   const control = (id: string, to: string | null): ControlOutcome | null => {
     let found: ControlOutcome | null = null
-    group.node(id).driver.control({ kind: 'transfer-leadership', to }, (outcome) => { found = outcome })
+    group.node(id).driver.control({ kind: 'transfer-leadership', to }, (outcome) => {
+      found = outcome
+    })
     group.run(10)
     return found
   }
@@ -254,7 +276,11 @@ describe('an operator', () => {
   it('cannot change the members', () => {
     begin()
     let outcome: ControlOutcome | null = null
-    group.node('n0').driver.control({ kind: 'change-members', changes: [{ kind: 'remove', id: 'n3' }], mode: 'auto' }, (found) => { outcome = found })
+    group
+      .node('n0')
+      .driver.control({ kind: 'change-members', changes: [{ kind: 'remove', id: 'n3' }], mode: 'auto' }, (found) => {
+        outcome = found
+      })
     group.settle()
     expect(outcome).toMatchObject({ kind: 'refused', code: 'not-supported' })
   })
@@ -266,8 +292,17 @@ describe('an operator', () => {
     const seen = group.node('n2').machine.describe()
     expect(seen).toMatchObject({ role: 'replica', fence: { kind: 'view', value: 0n }, leaderId: 'n0' })
     expect(seen.log.committed).toEqual({ unit: 'entries', lineage: 'group', value: 1n })
-    expect(seen.peers.map(({ id, position, lag, flow }) => [id, 'value' in position ? position.value : null, lag.entries, flow])).toEqual([
-      ['n0', 1n, 0n, 'normal'], ['n1', 1n, 0n, 'normal'], ['n3', 1n, 0n, 'normal'],
+    expect(
+      seen.peers.map(({ id, position, lag, flow }) => [
+        id,
+        'value' in position ? position.value : null,
+        lag.entries,
+        flow,
+      ]),
+    ).toEqual([
+      ['n0', 1n, 0n, 'normal'],
+      ['n1', 1n, 0n, 'normal'],
+      ['n3', 1n, 0n, 'normal'],
     ])
   })
 })

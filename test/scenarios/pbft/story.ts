@@ -12,18 +12,26 @@ export function begin(options: Partial<PbftGroupOptions> = {}): PbftGroup {
   return group
 }
 
-afterEach(() => { expect(group.violation).toBeNull() })
+afterEach(() => {
+  expect(group.violation).toBeNull()
+})
 
 export const ALL = ['n0', 'n1', 'n2', 'n3']
 export const lists = (): string[] => group.correct.map((node) => node.state.commands.join(' '))
 export const views = (): number[] => group.correct.map((node) => node.machine.view)
-export const isOf = (...ids: string[]) => (packet: Packet): boolean => ids.includes(packet.from) || ids.includes(packet.to)
+export const isOf =
+  (...ids: string[]) =>
+  (packet: Packet): boolean =>
+    ids.includes(packet.from) || ids.includes(packet.to)
 
 /** The outcomes that replicas give to a client which sends the same bytes to all of them. */
 export function ask(command: string, at: readonly string[] = ALL): Map<string, ProposalOutcome> {
   const outcomes = new Map<string, ProposalOutcome>()
-  group.request(command, at, (id, outcome) => { outcomes.set(id, outcome) })
+  group.request(command, at, (id, outcome) => {
+    outcomes.set(id, outcome)
+  })
   return outcomes
 }
 
-export const replyOf = (outcome: ProposalOutcome | undefined): string | null => (outcome?.kind === 'applied' ? utf8Decode(outcome.reply) : null)
+export const replyOf = (outcome: ProposalOutcome | undefined): string | null =>
+  outcome?.kind === 'applied' ? utf8Decode(outcome.reply) : null

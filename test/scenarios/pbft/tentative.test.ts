@@ -12,15 +12,19 @@ function begin(options: Partial<PbftGroupOptions> = {}): void {
   group = new PbftGroup({ ...options, options: { tentative: true, ...options.options } })
 }
 
-afterEach(() => { expect(group.violation).toBeNull() })
+afterEach(() => {
+  expect(group.violation).toBeNull()
+})
 
 const lists = (): string[] => group.correct.map((node) => node.state.commands.join(' '))
 const isCommit = ({ kind }: Packet): boolean => kind === 'commit'
 const messageOf = ({ bytes }: Packet): Message | undefined => decodeFrame(bytes)?.message
-const isCommitOf = (sequence: number) => (packet: Packet): boolean => {
-  const message = messageOf(packet)
-  return message?.kind === 'commit' && message.sequence === sequence
-}
+const isCommitOf =
+  (sequence: number) =>
+  (packet: Packet): boolean => {
+    const message = messageOf(packet)
+    return message?.kind === 'commit' && message.sequence === sequence
+  }
 
 /** A client: what it is told tentatively and for good, and what it makes of that. */
 class Client {
@@ -29,13 +33,18 @@ class Client {
   readonly final = new Map<string, ProposalOutcome>()
 
   constructor(command: string, at: readonly string[] = ALL) {
-    group.request(command, at, (id, outcome) => {
-      this.final.set(id, outcome)
-      if (outcome.kind === 'applied') this.quorum.add(id, outcome.reply)
-    }, (id, reply, view) => {
-      this.tentative.push(`${id} in ${view}: ${utf8Decode(reply)}`)
-      this.quorum.addTentative(id, reply, view)
-    })
+    group.request(
+      command,
+      at,
+      (id, outcome) => {
+        this.final.set(id, outcome)
+        if (outcome.kind === 'applied') this.quorum.add(id, outcome.reply)
+      },
+      (id, reply, view) => {
+        this.tentative.push(`${id} in ${view}: ${utf8Decode(reply)}`)
+        this.quorum.addTentative(id, reply, view)
+      },
+    )
   }
 
   get decided(): string | null {
@@ -84,7 +93,8 @@ describe('with tentative execution', () => {
 
   it('what one replica alone executed is undone, and its client is told otherwise in the end', () => {
     begin()
-    // Of the prepares only those to n1 arrive; then it is cut off, and the others give its place to another batch in a later view.
+    // Of the prepares only those to n1 arrive; then it is cut off, and the others give its place to another batch in a
+    // later view.
     const client = new Client('a', ['n1'])
     group.settle(({ kind, to }) => kind === 'commit' || (kind === 'prepare' && to !== 'n1'))
     expect(client.tentative).toEqual(['n1 in 0: 0'])
@@ -114,7 +124,9 @@ describe('with tentative execution', () => {
     new Client('a')
     group.settle()
     const answers: string[] = []
-    group.node('n0').driver.read(new Uint8Array(0), (outcome) => { answers.push(outcome.kind === 'answered' ? utf8Decode(outcome.reply) ?? '' : outcome.kind) })
+    group.node('n0').driver.read(new Uint8Array(0), (outcome) => {
+      answers.push(outcome.kind === 'answered' ? (utf8Decode(outcome.reply) ?? '') : outcome.kind)
+    })
     group.node('n0').flush()
     new Client('b', ['n0'])
     group.node('n0').flush()

@@ -85,7 +85,8 @@ describe('a view change', () => {
 
 describe('a replica that was cut off while a request waited there', () => {
   const isCutOff = (packet: Packet): boolean => isOf('n3')(packet)
-  const isTogether = (): boolean => new Set(views()).size === 1 && group.correct.every(({ machine }) => machine.isInView)
+  const isTogether = (): boolean =>
+    new Set(views()).size === 1 && group.correct.every(({ machine }) => machine.isInView)
 
   it('takes part again at once, and nobody had to change the view', () => {
     begin()

@@ -1,40 +1,76 @@
 /** Planted bugs of the driver, which carries out every protocol. They are run under Raft. */
 export const PLANTED_DRIVER_BUGS = [
   {
-    id: 'driver/sends-before-durable', protocol: 'raft', what: 'Messages that speak of a write leave before it is durable.',
-    violates: 'Election safety and leader completeness: after a crash a vote is given twice and an acknowledged entry is lost.',
-    edits: [{ file: 'src/runtime/driver/driver.ts', text: 'this.#appends++', run: 'this.#appends++; this.#send(persist.thenSend)' }],
+    id: 'driver/sends-before-durable',
+    protocol: 'raft',
+    what: 'Messages that speak of a write leave before it is durable.',
+    violates:
+      'Election safety and leader completeness: after a crash a vote is given twice and an acknowledged entry is lost.',
+    edits: [
+      {
+        file: 'src/runtime/driver/driver.ts',
+        text: 'this.#appends++',
+        run: 'this.#appends++; this.#send(persist.thenSend)',
+      },
+    ],
   },
   {
-    id: 'driver/reads-before-applied', protocol: 'raft', what: 'A safe read is answered from the state as it is, without waiting for its index to be applied.',
+    id: 'driver/reads-before-applied',
+    protocol: 'raft',
+    what: 'A safe read is answered from the state as it is, without waiting for its index to be applied.',
     violates: 'Linearizability: a read misses a write that was acknowledged before it.',
     edits: [{ file: 'src/runtime/driver/reads.ts', text: 'index <= appliedIndex', instead: 'true' }],
   },
   {
-    id: 'driver/snapshot-before-durable', protocol: 'raft', what: 'A snapshot counts as durable when its write begins, and the log before it is given back.',
+    id: 'driver/snapshot-before-durable',
+    protocol: 'raft',
+    what: 'A snapshot counts as durable when its write begins, and the log before it is given back.',
     violates: 'Durability: after a crash neither the snapshot nor the log before it is there.',
-    edits: [{
-      file: 'src/runtime/driver/snapshots.ts', text: 'for (const location of at.slice(0, own)) locations.push(location)',
-      run: 'for (const location of at.slice(0, own)) locations.push(location); if (writing.isEnded) this.#finish(writing)',
-    }],
+    edits: [
+      {
+        file: 'src/runtime/driver/snapshots.ts',
+        text: 'for (const location of at.slice(0, own)) locations.push(location)',
+        run: 'for (const location of at.slice(0, own)) locations.push(location); if (writing.isEnded) this.#finish(writing)',
+      },
+    ],
   },
   {
-    id: 'driver/releases-what-is-needed', protocol: 'raft', what: 'Everything before a snapshot is given back, with the entries that the protocol still reads.',
+    id: 'driver/releases-what-is-needed',
+    protocol: 'raft',
+    what: 'Everything before a snapshot is given back, with the entries that the protocol still reads.',
     violates: 'An entry that left memory is in storage: the read of a released record stops the node.',
-    edits: [{ file: 'src/runtime/driver/snapshots.ts', text: 'Math.min(oldest, machine.oldestNeeded() ?? oldest)', instead: 'oldest' }],
+    edits: [
+      {
+        file: 'src/runtime/driver/snapshots.ts',
+        text: 'Math.min(oldest, machine.oldestNeeded() ?? oldest)',
+        instead: 'oldest',
+      },
+    ],
   },
 ] as const
 
 /** Planted bugs of the log on disk. */
 export const PLANTED_DISK_BUGS = [
   {
-    id: 'disk/last-flush-not-written-again', protocol: 'raft', what: 'A node that starts believes a flush that had failed, because the page cache still has it.',
-    violates: 'Durability: after a power loss acknowledged entries are gone, or the log has a hole.', profile: 'disk',
+    id: 'disk/last-flush-not-written-again',
+    protocol: 'raft',
+    what: 'A node that starts believes a flush that had failed, because the page cache still has it.',
+    violates: 'Durability: after a power loss acknowledged entries are gone, or the log has a hole.',
+    profile: 'disk',
     edits: [{ file: 'src/runtime/wal/open.ts', text: 'file.write(lastFlush.data, lastFlush.from)', run: '' }],
   },
   {
-    id: 'disk/mark-not-checked', protocol: 'raft', what: 'A last flush that was durable and is damaged is taken for one that was torn.',
-    violates: 'Durability: a member forgets what it had acknowledged, and votes.', profile: 'disk',
-    edits: [{ file: 'src/runtime/wal/recover.ts', text: 'mark.value > locationOf(tail.segment, tail.offset)', instead: 'false' }],
+    id: 'disk/mark-not-checked',
+    protocol: 'raft',
+    what: 'A last flush that was durable and is damaged is taken for one that was torn.',
+    violates: 'Durability: a member forgets what it had acknowledged, and votes.',
+    profile: 'disk',
+    edits: [
+      {
+        file: 'src/runtime/wal/recover.ts',
+        text: 'mark.value > locationOf(tail.segment, tail.offset)',
+        instead: 'false',
+      },
+    ],
   },
 ] as const

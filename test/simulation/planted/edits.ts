@@ -1,13 +1,16 @@
 /**
- * How a planted bug gets into the code: the product's sources know nothing of it. When they are bundled for tests, each `text` is found, which must
- * stand exactly once in its file, and a switch is put in its place.
+ * How a planted bug gets into the code: the product's sources know nothing of it. When they are bundled for tests, each
+ * `text` is found, which must stand exactly once in its file, and a switch is put in its place.
  */
 import type { PlantedBug } from '../../../src/main/cli/sim'
 
 interface Place {
   /** From the root of the repository. */
   readonly file: string
-  /** Exactly as it stands in the file, over several lines where needed. Texts of different bugs are the same or do not touch. */
+  /**
+   * Exactly as it stands in the file, over several lines where needed. Texts of different bugs are the same or do not
+   * touch.
+   */
   readonly text: string
 }
 
@@ -31,14 +34,20 @@ interface Found {
   readonly code: string
 }
 
-/** `code` with every bug of this file behind its switch; null where the file has none. `importFrom` is where the switch is. */
+/**
+ * `code` with every bug of this file behind its switch; null where the file has none. `importFrom` is where the switch
+ * is.
+ */
 export function withBugs(file: string, code: string, bugs: readonly BugWithEdits[], importFrom: string): string | null {
   const byText = new Map<string, { readonly id: string; readonly edit: Edit }[]>()
   for (const { id, edits = [] } of bugs) {
-    for (const edit of edits) if (edit.file === file) byText.set(edit.text, [...(byText.get(edit.text) ?? []), { id, edit }])
+    for (const edit of edits)
+      if (edit.file === file) byText.set(edit.text, [...(byText.get(edit.text) ?? []), { id, edit }])
   }
   if (byText.size === 0) return null
-  const found = [...byText].map(([text, all]) => place(file, code, text, all)).sort((one, other) => one.from - other.from)
+  const found = [...byText]
+    .map(([text, all]) => place(file, code, text, all))
+    .sort((one, other) => one.from - other.from)
   let [result, at] = ['', 0]
   for (const { from, to, code: switched } of found) {
     if (from < at) throw new Error(`${file}: planted bugs touch each other at: ${code.slice(from, to)}`)
@@ -49,7 +58,12 @@ export function withBugs(file: string, code: string, bugs: readonly BugWithEdits
   return `import { isPlanted as ${SWITCH} } from ${JSON.stringify(importFrom)}; ${result}${code.slice(at)}`
 }
 
-function place(file: string, code: string, text: string, all: readonly { readonly id: string; readonly edit: Edit }[]): Found {
+function place(
+  file: string,
+  code: string,
+  text: string,
+  all: readonly { readonly id: string; readonly edit: Edit }[],
+): Found {
   const count = code.split(text).length - 1
   const ids = all.map(({ id }) => id).join(', ')
   if (count !== 1) throw new Error(`${file}: the text of ${ids} stands there ${count} times, not once: ${text}`)

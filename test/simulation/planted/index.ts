@@ -14,8 +14,8 @@ import { PLANTED_SHARD_BUGS } from './shards'
 import { PLANTED_STATE_BUGS } from './state'
 
 /**
- * What plans aim at while a bug is looked for, where the ordinary swarm would take long. Each of these is part of the ordinary campaign too,
- * but for `tentative`, which alone turns on the option that its bugs are in.
+ * What plans aim at while a bug is looked for, where the ordinary swarm would take long. Each of these is part of the
+ * ordinary campaign too, but for `tentative`, which alone turns on the option that its bugs are in.
  */
 const AIMS: readonly (readonly [pattern: RegExp, profile: Profile])[] = [
   [/\/(read-|lease-|follower-read|markers-)/, 'reads'],
@@ -29,9 +29,19 @@ const AIMS: readonly (readonly [pattern: RegExp, profile: Profile])[] = [
 ]
 
 export const PLANTED_BUGS: readonly PlantedBug[] = [
-  ...PLANTED_RAFT_BUGS, ...PLANTED_PAXOS_BUGS, ...PLANTED_PBFT_BUGS, ...PLANTED_TENTATIVE_BUGS, ...PLANTED_DRIVER_BUGS, ...PLANTED_DISK_BUGS, ...PLANTED_STATE_BUGS,
-  ...PLANTED_LEVEL_BUGS, ...PLANTED_ORDERED_BUGS, ...PLANTED_REST_BUGS,
-  ...PLANTED_QUORUM_BUGS, ...PLANTED_MULTI_PRIMARY_BUGS, ...PLANTED_SHARD_BUGS,
+  ...PLANTED_RAFT_BUGS,
+  ...PLANTED_PAXOS_BUGS,
+  ...PLANTED_PBFT_BUGS,
+  ...PLANTED_TENTATIVE_BUGS,
+  ...PLANTED_DRIVER_BUGS,
+  ...PLANTED_DISK_BUGS,
+  ...PLANTED_STATE_BUGS,
+  ...PLANTED_LEVEL_BUGS,
+  ...PLANTED_ORDERED_BUGS,
+  ...PLANTED_REST_BUGS,
+  ...PLANTED_QUORUM_BUGS,
+  ...PLANTED_MULTI_PRIMARY_BUGS,
+  ...PLANTED_SHARD_BUGS,
 ].map((bug: PlantedBug) => {
   const aim = bug.profile === undefined ? AIMS.find(([pattern]) => pattern.test(bug.id)) : undefined
   return aim === undefined ? bug : { ...bug, profile: aim[1] }

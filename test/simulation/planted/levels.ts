@@ -4,22 +4,39 @@ const UNDER = { protocol: 'raft', profile: 'levels' } as const
 
 export const PLANTED_LEVEL_BUGS = [
   {
-    id: 'level/token-not-awaited', ...UNDER, what: 'A member answers before it has applied the position of the session.',
+    id: 'level/token-not-awaited',
+    ...UNDER,
+    what: 'A member answers before it has applied the position of the session.',
     violates: 'Read Your Writes: a follower that is behind misses the write.',
     edits: [{ file: LEVELS, text: 'read.index <= this.#appliedIndex()', instead: 'true' }],
   },
   {
-    id: 'level/reads-leave-no-token', ...UNDER, what: 'A session keeps the positions of its writes only.',
+    id: 'level/reads-leave-no-token',
+    ...UNDER,
+    what: 'A session keeps the positions of its writes only.',
     violates: 'Causal Consistency: it sees a value at one member, then an older one at another.',
-    edits: [{ file: 'src/core/machine/levels.ts', text: "level === 'read-your-writes' ? this.written : this.seen", instead: 'this.written' }],
+    edits: [
+      {
+        file: 'src/core/machine/levels.ts',
+        text: "level === 'read-your-writes' ? this.written : this.seen",
+        instead: 'this.written',
+      },
+    ],
   },
   {
-    id: 'level/answers-uncommitted', ...UNDER, what: 'A read below strong sees the entries of the log that are not committed yet.',
+    id: 'level/answers-uncommitted',
+    ...UNDER,
+    what: 'A read below strong sees the entries of the log that are not committed yet.',
     violates: 'Causal Consistency: a value that was read is gone at the next member, or under the next leader.',
     edits: [
-      { file: 'src/runtime/driver/driver.ts', text: "import { Levels } from './levels'", add: "import * as codec from '../../core/statemachine'" },
       {
-        file: 'src/runtime/driver/driver.ts', text: 'this.#levels.telling(demand.level, done)',
+        file: 'src/runtime/driver/driver.ts',
+        text: "import { Levels } from './levels'",
+        add: "import * as codec from '../../core/statemachine'",
+      },
+      {
+        file: 'src/runtime/driver/driver.ts',
+        text: 'this.#levels.telling(demand.level, done)',
         instead: [
           'this.#levels.telling(demand.level, (outcome) => {',
           'const last = this.machine.entries(this.#appliedIndex + 1, this.machine.status().lastIndex + 1)',
@@ -30,17 +47,29 @@ export const PLANTED_LEVEL_BUGS = [
     ],
   },
   {
-    id: 'level/weaker-at-deadline', ...UNDER, what: 'A member that has waited in vain answers from what it has.',
+    id: 'level/weaker-at-deadline',
+    ...UNDER,
+    what: 'A member that has waited in vain answers from what it has.',
     violates: 'Read Your Writes: a member that is cut off misses the write.',
-    edits: [{ file: LEVELS, text: "this.#reads.end(read.token, { kind: 'unmet', why: 'not-yet' })", instead: 'this.#reads.release(read.token)' }],
+    edits: [
+      {
+        file: LEVELS,
+        text: "this.#reads.end(read.token, { kind: 'unmet', why: 'not-yet' })",
+        instead: 'this.#reads.release(read.token)',
+      },
+    ],
   },
   {
-    id: 'level/token-of-lost-lineage', ...UNDER, what: 'A position from before a forced recovery is compared by its index.',
+    id: 'level/token-of-lost-lineage',
+    ...UNDER,
+    what: 'A position from before a forced recovery is compared by its index.',
     violates: 'Read Your Writes: the index is reached, and the write is lost.',
     edits: [{ file: LEVELS, text: 'after.lineage !== this.lineage()', instead: 'false' }],
   },
   {
-    id: 'level/silence-is-age-zero', ...UNDER, what: 'A member that has not heard from a leader says that its answer is fresh.',
+    id: 'level/silence-is-age-zero',
+    ...UNDER,
+    what: 'A member that has not heard from a leader says that its answer is fresh.',
     violates: 'Honest Age: it lacks writes that were acknowledged long ago.',
     edits: [{ file: LEVELS, text: 'this.#freshness?.ageMs() ?? null', instead: 'this.#freshness?.ageMs() ?? 0' }],
   },

@@ -1,70 +1,108 @@
 /**
- * Planted bugs of Multi-Paxos. That of leases needs the plan to read by leases; those of members and snapshots need histories with changes
- * of members and with snapshots.
+ * Planted bugs of Multi-Paxos. That of leases needs the plan to read by leases; those of members and snapshots need
+ * histories with changes of members and with snapshots.
  */
 export const PLANTED_PAXOS_BUGS = [
   {
-    id: 'paxos/promise-not-persisted', protocol: 'paxos', what: 'An acceptor answers a prepare without writing the promise down.',
+    id: 'paxos/promise-not-persisted',
+    protocol: 'paxos',
+    what: 'An acceptor answers a prepare without writing the promise down.',
     violates: 'Promise: after a restart it accepts below what it had promised, and two values are chosen.',
     edits: [
-      { file: 'src/core/paxos/state.ts', text: 'this.promised !== this.#written.promised || this.#areMembersUnwritten', instead: 'false' },
       {
-        file: 'src/core/paxos/state.ts', text: '{ promised: this.promised, chosen: Math.max(chosen, this.#written.chosen) }',
+        file: 'src/core/paxos/state.ts',
+        text: 'this.promised !== this.#written.promised || this.#areMembersUnwritten',
+        instead: 'false',
+      },
+      {
+        file: 'src/core/paxos/state.ts',
+        text: '{ promised: this.promised, chosen: Math.max(chosen, this.#written.chosen) }',
         instead: '{ ...this.#written, chosen: Math.max(chosen, this.#written.chosen) }',
       },
     ],
   },
   {
-    id: 'paxos/members-in-force-not-written', protocol: 'paxos', what: 'That a change of members is in force is written only with whatever comes next.',
-    violates: 'Progress: after a restart, members that have left are asked for promises.', profile: 'membership',
+    id: 'paxos/members-in-force-not-written',
+    protocol: 'paxos',
+    what: 'That a change of members is in force is written only with whatever comes next.',
+    violates: 'Progress: after a restart, members that have left are asked for promises.',
+    profile: 'membership',
     edits: [
-      { file: 'src/core/paxos/state.ts', text: 'chosen > this.#written.chosen && this.history.since(chosen + 1) > this.#written.chosen + 1', instead: 'false' },
       {
-        file: 'src/core/paxos/reconfiguration.ts', text: 'current.isQuorum((id) => (id === state.id ? state.chosenDurable : reign.flows.get(id)?.chosen ?? 0) >= last)',
+        file: 'src/core/paxos/state.ts',
+        text: 'chosen > this.#written.chosen && this.history.since(chosen + 1) > this.#written.chosen + 1',
+        instead: 'false',
+      },
+      {
+        file: 'src/core/paxos/reconfiguration.ts',
+        text: 'current.isQuorum((id) => (id === state.id ? state.chosenDurable : (reign.flows.get(id)?.chosen ?? 0)) >= last)',
         instead: 'true',
       },
     ],
   },
   {
-    id: 'paxos/accepts-below-promise', protocol: 'paxos', what: 'An acceptor takes an accept of a ballot below the one it has promised.',
+    id: 'paxos/accepts-below-promise',
+    protocol: 'paxos',
+    what: 'An acceptor takes an accept of a ballot below the one it has promised.',
     violates: 'Promise: nothing is accepted below the promised ballot.',
-    edits: [{
-      file: 'src/core/paxos/acceptor.ts', text: `if (ballot < state.promised) {
+    edits: [
+      {
+        file: 'src/core/paxos/acceptor.ts',
+        text: `if (ballot < state.promised) {
     state.send(from, { kind: 'refusal', ballot, promised: state.promised })
     return
   }
   state.fact({ kind: 'granted', asked: ballot, promised: state.promised })`,
-      run: "state.fact({ kind: 'granted', asked: ballot, promised: state.promised })",
-    }],
+        run: "state.fact({ kind: 'granted', asked: ballot, promised: state.promised })",
+      },
+    ],
   },
   {
-    id: 'paxos/own-promise-not-heeded', protocol: 'paxos', what: 'A proposer that has promised a later ballot to another one goes on in its own, and accepts its own values there.',
+    id: 'paxos/own-promise-not-heeded',
+    protocol: 'paxos',
+    what: 'A proposer that has promised a later ballot to another one goes on in its own, and accepts its own values there.',
     violates: 'Promise: nothing is accepted below the promised ballot.',
-    edits: [{ file: 'src/core/paxos/acceptor.ts', text: 'preempted(state, ballot, `${from} prepares a later ballot`)', run: '' }],
+    edits: [
+      {
+        file: 'src/core/paxos/acceptor.ts',
+        text: 'preempted(state, ballot, `${from} prepares a later ballot`)',
+        run: '',
+      },
+    ],
   },
   {
-    id: 'paxos/timeout-stays', protocol: 'paxos', what: 'A proposer that no quorum promised in time waits no longer the next time.',
-    violates: 'Progress where messages take nearly as long as it waits.', profile: 'timeouts',
+    id: 'paxos/timeout-stays',
+    protocol: 'paxos',
+    what: 'A proposer that no quorum promised in time waits no longer the next time.',
+    violates: 'Progress where messages take nearly as long as it waits.',
+    profile: 'timeouts',
     edits: [{ file: 'src/core/paxos/election-state.ts', text: 'Math.min(this.failures, DOUBLINGS_MAX)', instead: '0' }],
   },
   {
-    id: 'paxos/adopts-first-reported', protocol: 'paxos', what: 'A proposer adopts the first value reported for a slot, not the one of the highest ballot.',
+    id: 'paxos/adopts-first-reported',
+    protocol: 'paxos',
+    what: 'A proposer adopts the first value reported for a slot, not the one of the highest ballot.',
     violates: 'Safety of proposals: above the ballot in which a value is chosen, only that value is proposed.',
     edits: [{ file: 'src/core/paxos/phase-one.ts', text: 'held.ballot >= entry.ballot', instead: 'true' }],
   },
   {
-    id: 'paxos/ballots-not-unique', protocol: 'paxos', what: 'All proposers use the same ordinal, so that two of them may use one ballot.',
+    id: 'paxos/ballots-not-unique',
+    protocol: 'paxos',
+    what: 'All proposers use the same ordinal, so that two of them may use one ballot.',
     violates: 'Ballots: one proposer for each ballot; one value for each slot and ballot.',
     edits: [
       {
-        file: 'src/core/paxos/phase-one.ts', text: 'ballotAbove(Math.max(state.promised, state.highestSeen), ordinal)',
+        file: 'src/core/paxos/phase-one.ts',
+        text: 'ballotAbove(Math.max(state.promised, state.highestSeen), ordinal)',
         instead: 'ballotAbove(Math.max(state.promised, state.highestSeen), 0)',
       },
       { file: 'src/core/paxos/refusal.ts', text: 'ballot === 0', instead: 'true' },
     ],
   },
   {
-    id: 'paxos/unheard-slots-skipped', protocol: 'paxos', what: 'A new leader does not learn the slots that an acceptor reported as chosen, and fills them with no-ops.',
+    id: 'paxos/unheard-slots-skipped',
+    protocol: 'paxos',
+    what: 'A new leader does not learn the slots that an acceptor reported as chosen, and fills them with no-ops.',
     violates: 'Safety of proposals; consistency: a chosen slot is overwritten.',
     edits: [
       { file: 'src/core/paxos/phase-one.ts', text: 'log.chosen < reign.reportedChosen', instead: 'false' },
@@ -72,121 +110,215 @@ export const PLANTED_PAXOS_BUGS = [
     ],
   },
   {
-    id: 'paxos/gaps-filled-with-own-values', protocol: 'paxos', what: 'A new leader drops what phase 1 reported and fills the slots with its own values.',
+    id: 'paxos/gaps-filled-with-own-values',
+    protocol: 'paxos',
+    what: 'A new leader drops what phase 1 reported and fills the slots with its own values.',
     violates: 'Safety of proposals; consistency: a chosen slot is overwritten.',
     edits: [
-      { file: 'src/core/paxos/phase-one.ts', text: 'reign.startSlot = reign.nextSlot', run: 'reign.startSlot = reign.nextSlot; reign.adopted.clear()' },
+      {
+        file: 'src/core/paxos/phase-one.ts',
+        text: 'reign.startSlot = reign.nextSlot',
+        run: 'reign.startSlot = reign.nextSlot; reign.adopted.clear()',
+      },
       { file: 'src/core/paxos/proposer.ts', text: 'reign.nextSlot <= reign.recoveredTo', instead: 'false' },
     ],
   },
   {
-    id: 'paxos/counts-other-ballots', protocol: 'paxos', what: 'A proposer counts what acceptors reported in phase 1, accepted in earlier ballots, as accepted in its own.',
+    id: 'paxos/counts-other-ballots',
+    protocol: 'paxos',
+    what: 'A proposer counts what acceptors reported in phase 1, accepted in earlier ballots, as accepted in its own.',
     violates: 'Consistency: a slot is taken for chosen that no quorum has accepted in one ballot.',
     edits: [
-      { file: 'src/core/paxos/reign.ts', text: 'this.released = released', run: 'this.released = released; this.reporters = new Map()' },
       {
-        file: 'src/core/paxos/phase-one.ts', text: 'adopt(reign, entry)',
+        file: 'src/core/paxos/reign.ts',
+        text: 'this.released = released',
+        run: 'this.released = released; this.reporters = new Map()',
+      },
+      {
+        file: 'src/core/paxos/phase-one.ts',
+        text: 'adopt(reign, entry)',
         run: 'adopt(reign, entry); reign.reporters.set(entry.slot, [...(reign.reporters.get(entry.slot) ?? []), from])',
       },
       {
-        file: 'src/core/paxos/proposer.ts', text: 'state.log.put(entry)',
+        file: 'src/core/paxos/proposer.ts',
+        text: 'state.log.put(entry)',
         run: 'const slot = state.log.put(entry); for (const id of reign.reporters.get(entry.slot) ?? []) slot.acceptors |= state.history.at(entry.slot).bitOf(id)',
       },
       { file: 'src/core/paxos/proposer.ts', text: 'answer.ballot !== reign.ballot', instead: 'false' },
     ],
   },
   {
-    id: 'paxos/chosen-in-any-ballot', protocol: 'paxos', what: 'A learner takes what it has accepted in any ballot for chosen once the leader says that the slot is.',
+    id: 'paxos/chosen-in-any-ballot',
+    protocol: 'paxos',
+    what: 'A learner takes what it has accepted in any ballot for chosen once the leader says that the slot is.',
     violates: 'Executed prefix: equal on all members.',
-    edits: [{ file: 'src/core/paxos/slot-log.ts', text: 'if (entry?.accepted.ballot === ballot) entry.isChosen = true', run: 'if (entry) entry.isChosen = true' }],
+    edits: [
+      {
+        file: 'src/core/paxos/slot-log.ts',
+        text: 'if (entry?.accepted.ballot === ballot) entry.isChosen = true',
+        run: 'if (entry) entry.isChosen = true',
+      },
+    ],
   },
   {
-    id: 'paxos/learned-ballot-not-promised', protocol: 'paxos', what: 'A member records a chosen value in a later ballot than it has promised, and goes on in its own if it leads.',
-    violates: 'Promise; executed prefix: it tells in its ballot that the slot is chosen, and others take what it proposed there for the choice.',
+    id: 'paxos/learned-ballot-not-promised',
+    protocol: 'paxos',
+    what: 'A member records a chosen value in a later ballot than it has promised, and goes on in its own if it leads.',
+    violates:
+      'Promise; executed prefix: it tells in its ballot that the slot is chosen, and others take what it proposed there for the choice.',
     edits: [{ file: 'src/core/paxos/learner.ts', text: 'ballot <= state.promised', instead: 'true' }],
   },
   {
-    id: 'paxos/phase-one-kept-after-preemption', protocol: 'paxos', what: 'A preempted leader goes on in a higher ballot without a new phase 1.',
+    id: 'paxos/phase-one-kept-after-preemption',
+    protocol: 'paxos',
+    what: 'A preempted leader goes on in a higher ballot without a new phase 1.',
     violates: 'Safety of proposals; consistency: a chosen slot is overwritten.',
-    edits: [{
-      file: 'src/core/paxos/phase-one.ts', text: 'stepDown(state, `${from} has promised a later ballot`)',
-      run: `
+    edits: [
+      {
+        file: 'src/core/paxos/phase-one.ts',
+        text: 'stepDown(state, `${from} has promised a later ballot`)',
+        run: `
         if (!reign.isLeading) return stepDown(state, 'preempted')
         const slot = state.log.chosen + 1
         state.reign = new Reign(ballotAbove(refusal.promised, state.ordinal ?? 0), slot, reign.sinceTick, 0)
         Object.assign(state.reign, { reports: reign.reports, isLeading: true, isPrepared: true, nextSlot: slot, startSlot: slot })
         state.promise(state.reign.ballot)
       `,
-    }],
+      },
+    ],
   },
   {
-    id: 'paxos/snapshot-forgets-promise', protocol: 'paxos', what: 'The record that goes with a snapshot does not hold the promised ballot.',
+    id: 'paxos/snapshot-forgets-promise',
+    protocol: 'paxos',
+    what: 'The record that goes with a snapshot does not hold the promised ballot.',
     violates: 'Promise: forgotten once the records before the snapshot are given back.',
-    edits: [{ file: 'src/core/paxos/paxos.ts', text: 'this.#state.hardState', instead: '{ ...this.#state.hardState, promised: 0 }' }],
+    edits: [
+      {
+        file: 'src/core/paxos/paxos.ts',
+        text: 'this.#state.hardState',
+        instead: '{ ...this.#state.hardState, promised: 0 }',
+      },
+    ],
   },
   {
-    id: 'paxos/trimmed-past-the-snapshot', protocol: 'paxos', what: 'The log is trimmed up to what is applied, not up to what the snapshot holds.',
+    id: 'paxos/trimmed-past-the-snapshot',
+    protocol: 'paxos',
+    what: 'The log is trimmed up to what is applied, not up to what the snapshot holds.',
     violates: 'Trimming: only what a durable snapshot holds is forgotten.',
-    edits: [{ file: 'src/core/paxos/paxos.ts', text: 'Math.min(head.index, log.applied) - config.limits.trailingEntriesMax', instead: 'log.applied' }],
+    edits: [
+      {
+        file: 'src/core/paxos/paxos.ts',
+        text: 'Math.min(head.index, log.applied) - config.limits.trailingEntriesMax',
+        instead: 'log.applied',
+      },
+    ],
   },
   {
-    id: 'paxos/alpha-ignored', protocol: 'paxos', what: 'A change of members is in force in the slot after it, although later slots are already proposed.',
+    id: 'paxos/alpha-ignored',
+    protocol: 'paxos',
+    what: 'A change of members is in force in the slot after it, although later slots are already proposed.',
     violates: 'Configuration: that of a slot is decided by the slots that lie alpha before it.',
-    edits: [{ file: 'src/core/paxos/reconfiguration.ts', text: 'slot + options.alpha', instead: 'Math.max(slot, history.newest.from) + 1' }],
+    edits: [
+      {
+        file: 'src/core/paxos/reconfiguration.ts',
+        text: 'slot + options.alpha',
+        instead: 'Math.max(slot, history.newest.from) + 1',
+      },
+    ],
   },
   {
-    id: 'paxos/pending-members-not-in-snapshot', protocol: 'paxos', what: 'A snapshot does not hold a change of members that is chosen and not yet in force.',
+    id: 'paxos/pending-members-not-in-snapshot',
+    protocol: 'paxos',
+    what: 'A snapshot does not hold a change of members that is chosen and not yet in force.',
     violates: 'Configuration: a restored member does not know the members of the slots that follow.',
-    edits: [{ file: 'src/core/paxos/paxos.ts', text: 'from > index + 1 && from <= index + options.alpha', instead: 'false' }],
+    edits: [
+      { file: 'src/core/paxos/paxos.ts', text: 'from > index + 1 && from <= index + options.alpha', instead: 'false' },
+    ],
   },
   {
-    id: 'paxos/accept-answered-before-durable', protocol: 'paxos', what: 'An acceptor answers an accept before the value is durable.',
+    id: 'paxos/accept-answered-before-durable',
+    protocol: 'paxos',
+    what: 'An acceptor answers an accept before the value is durable.',
     violates: 'Consistency: a chosen value is lost with a crash, and another is chosen.',
-    edits: [{
-      file: 'src/core/paxos/acceptor.ts', text: "state.sendDurable(from, { kind: 'accepted', ballot, from: first, to: last, chosen: log.chosen })",
-      run: "state.send(from, { kind: 'accepted', ballot, from: first, to: last, chosen: log.chosen })",
-    }],
+    edits: [
+      {
+        file: 'src/core/paxos/acceptor.ts',
+        text: "state.sendDurable(from, { kind: 'accepted', ballot, from: first, to: last, chosen: log.chosen })",
+        run: "state.send(from, { kind: 'accepted', ballot, from: first, to: last, chosen: log.chosen })",
+      },
+    ],
   },
   {
-    id: 'paxos/own-accept-counted-before-durable', protocol: 'paxos', what: 'A proposer counts its own acceptor before the value is durable.',
+    id: 'paxos/own-accept-counted-before-durable',
+    protocol: 'paxos',
+    what: 'A proposer counts its own acceptor before the value is durable.',
     violates: 'Consistency: a chosen value is lost with a crash, and another is chosen.',
-    edits: [{
-      file: 'src/core/paxos/proposer.ts', text: "state.fact({ kind: 'proposed', ballot: reign.ballot, entry })",
-      run: "state.fact({ kind: 'proposed', ballot: reign.ballot, entry }); count(state, reign, state.id, entry.slot, entry.slot)",
-    }],
+    edits: [
+      {
+        file: 'src/core/paxos/proposer.ts',
+        text: "state.fact({ kind: 'proposed', ballot: reign.ballot, entry })",
+        run: "state.fact({ kind: 'proposed', ballot: reign.ballot, entry }); count(state, reign, state.id, entry.slot, entry.slot)",
+      },
+    ],
   },
   {
-    id: 'paxos/prepare-sent-before-durable', protocol: 'paxos', what: 'A proposer asks for promises before its own is durable.',
+    id: 'paxos/prepare-sent-before-durable',
+    protocol: 'paxos',
+    what: 'A proposer asks for promises before its own is durable.',
     violates: 'Ballots: after a crash it uses the same ballot again.',
-    edits: [{
-      file: 'src/core/paxos/phase-one.ts', text: "state.sendDurable(id, { kind: 'prepare', ballot: reign.ballot, from: report?.next ?? reign.from, released: reign.released })",
-      run: `
+    edits: [
+      {
+        file: 'src/core/paxos/phase-one.ts',
+        text: `state.sendDurable(id, {
+      kind: 'prepare',
+      ballot: reign.ballot,
+      from: report?.next ?? reign.from,
+      released: reign.released,
+    })`,
+        run: `
         state.send(id, { kind: 'prepare', ballot: reign.ballot, from: report?.next ?? reign.from, released: reign.released })
         state.fact({ kind: 'asked', ballot: reign.ballot })
       `,
-    }],
+      },
+    ],
   },
   {
-    id: 'paxos/settled-by-slot', protocol: 'paxos', what: 'A proposal is settled by whatever value its slot gets.',
+    id: 'paxos/settled-by-slot',
+    protocol: 'paxos',
+    what: 'A proposal is settled by whatever value its slot gets.',
     violates: 'Linearizability: a client is told that its write took effect, and it did not.',
     edits: [{ file: 'src/core/paxos/proposals.ts', text: 'placed.ballot === origin', instead: 'true' }],
   },
   {
-    id: 'paxos/read-without-quorum', protocol: 'paxos', what: 'A leader answers reads without asking a quorum whether its ballot still stands.',
+    id: 'paxos/read-without-quorum',
+    protocol: 'paxos',
+    what: 'A leader answers reads without asking a quorum whether its ballot still stands.',
     violates: 'Linearizable reads: a read sees all that was chosen before it began.',
     edits: [{ file: 'src/core/paxos/read-service.ts', text: 'hasLease(state, reign)', instead: 'true' }],
   },
   {
-    id: 'paxos/read-before-recovered', protocol: 'paxos', what: 'A new leader answers reads before the values that phase 1 found are chosen.',
+    id: 'paxos/read-before-recovered',
+    protocol: 'paxos',
+    what: 'A new leader answers reads before the values that phase 1 found are chosen.',
     violates: 'Linearizable reads: a read sees all that was chosen before it began.',
-    edits: [{ file: 'src/core/paxos/read-service.ts', text: 'state.log.chosen >= reign.recoveredTo && isWindowPrepared(state, reign)', instead: 'true' }],
+    edits: [
+      {
+        file: 'src/core/paxos/read-service.ts',
+        text: 'state.log.chosen >= reign.recoveredTo && isWindowPrepared(state, reign)',
+        instead: 'true',
+      },
+    ],
   },
   {
-    id: 'paxos/lease-kept-after-preemption', protocol: 'paxos', what: 'A leader that was preempted goes on to answer reads by the lease that it had.',
+    id: 'paxos/lease-kept-after-preemption',
+    protocol: 'paxos',
+    what: 'A leader that was preempted goes on to answer reads by the lease that it had.',
     violates: 'Linearizable reads, with leases.',
-    edits: [{
-      file: 'src/core/paxos/paxos.ts', text: "if (state.forwards.reads.size >= readsWaitingMax) return { kind: 'busy' }",
-      run: `
+    edits: [
+      {
+        file: 'src/core/paxos/paxos.ts',
+        text: "if (state.forwards.reads.size >= readsWaitingMax) return { kind: 'busy' }",
+        run: `
         if (state.options.reads === 'lease' && state.lastReign && state.ticks < state.reignEndedTick + state.options.leaseTicks) {
           state.fact({ kind: 'read-begun', ballot: 0, round: token })
           state.fact({ kind: 'read-safe', ballot: 0, round: token, index: state.log.chosen })
@@ -195,54 +327,92 @@ export const PLANTED_PAXOS_BUGS = [
         }
         if (state.forwards.reads.size >= readsWaitingMax) return { kind: 'busy' }
       `,
-    }],
+      },
+    ],
   },
   {
-    id: 'paxos/lease-from-answer', protocol: 'paxos', what: 'A lease begins when an acceptor has answered, not when it was asked.',
-    violates: 'Leases: two leaders at once may answer reads, where answers take as long as a lease allows for.', profile: 'leases',
-    edits: [{ file: 'src/core/paxos/read-service.ts', text: 'reign.roundTicks.get(round) ?? -1', instead: 'state.ticks' }],
+    id: 'paxos/lease-from-answer',
+    protocol: 'paxos',
+    what: 'A lease begins when an acceptor has answered, not when it was asked.',
+    violates: 'Leases: two leaders at once may answer reads, where answers take as long as a lease allows for.',
+    profile: 'leases',
+    edits: [
+      { file: 'src/core/paxos/read-service.ts', text: 'reign.roundTicks.get(round) ?? -1', instead: 'state.ticks' },
+    ],
   },
   {
-    id: 'paxos/lease-not-honoured', protocol: 'paxos', what: 'An acceptor promises a later ballot while the lease that it granted still runs.',
+    id: 'paxos/lease-not-honoured',
+    protocol: 'paxos',
+    what: 'An acceptor promises a later ballot while the lease that it granted still runs.',
     violates: 'Leases: two leaders at once may answer reads.',
-    edits: [{ file: 'src/core/paxos/state.ts', text: "this.options.reads === 'lease' && this.ticks < this.lease.untilTick", instead: 'false' }],
+    edits: [
+      {
+        file: 'src/core/paxos/state.ts',
+        text: "this.options.reads === 'lease' && this.ticks < this.lease.untilTick",
+        instead: 'false',
+      },
+    ],
   },
   {
-    id: 'paxos/lease-granted-without-promise', protocol: 'paxos', what: 'An acceptor grants a lease before its promise to the leader is durable, and does not know of it after a restart.',
+    id: 'paxos/lease-granted-without-promise',
+    protocol: 'paxos',
+    what: 'An acceptor grants a lease before its promise to the leader is durable, and does not know of it after a restart.',
     violates: 'Leases: two leaders at once may answer reads.',
-    edits: [{
-      file: 'src/core/paxos/acceptor.ts', text: `state.promise(ballot)
+    edits: [
+      {
+        file: 'src/core/paxos/acceptor.ts',
+        text: `state.promise(ballot)
     state.lease = { ballot, untilTick: state.ticks + state.options.leaseTicks }`,
-      run: 'state.lease = { ballot, untilTick: state.ticks + state.options.leaseTicks }',
-    }],
+        run: 'state.lease = { ballot, untilTick: state.ticks + state.options.leaseTicks }',
+      },
+    ],
   },
   {
-    id: 'paxos/lease-kept-after-handover', protocol: 'paxos', what: 'A leader that has asked another to take over goes on to answer reads by its lease.',
+    id: 'paxos/lease-kept-after-handover',
+    protocol: 'paxos',
+    what: 'A leader that has asked another to take over goes on to answer reads by its lease.',
     violates: 'Leases: acceptors release them for the successor.',
-    edits: [{ file: 'src/core/paxos/read-service.ts', text: 'reign.hasForfeitedLease || reign.handover', instead: 'false' }],
+    edits: [
+      { file: 'src/core/paxos/read-service.ts', text: 'reign.hasForfeitedLease || reign.handover', instead: 'false' },
+    ],
   },
   {
-    id: 'paxos/new-voters-not-asked', protocol: 'paxos', what: 'A leader proposes in the slots of a new configuration without the promises of a majority of it.',
+    id: 'paxos/new-voters-not-asked',
+    protocol: 'paxos',
+    what: 'A leader proposes in the slots of a new configuration without the promises of a majority of it.',
     violates: 'Safety of proposals; consistency.',
     edits: [{ file: 'src/core/paxos/proposer.ts', text: 'reign.isPreparedFor(history.at(slot))', instead: 'true' }],
   },
   {
-    id: 'paxos/counted-by-newest-members', protocol: 'paxos', what: 'A proposer counts who has accepted by the newest configuration, not by that of the slot.',
+    id: 'paxos/counted-by-newest-members',
+    protocol: 'paxos',
+    what: 'A proposer counts who has accepted by the newest configuration, not by that of the slot.',
     violates: 'Learning; consistency: a value is taken for chosen that no quorum of its slot has accepted.',
     edits: [
-      { file: 'src/core/paxos/proposer.ts', text: 'configuration.bitOf(id)', instead: 'history.newest.configuration.bitOf(id)' },
       {
-        file: 'src/core/paxos/proposer.ts', text: 'configuration.isChosenBy(entry.acceptors)',
+        file: 'src/core/paxos/proposer.ts',
+        text: 'configuration.bitOf(id)',
+        instead: 'history.newest.configuration.bitOf(id)',
+      },
+      {
+        file: 'src/core/paxos/proposer.ts',
+        text: 'configuration.isChosenBy(entry.acceptors)',
         instead: 'history.newest.configuration.isChosenBy(entry.acceptors)',
       },
     ],
   },
   {
-    id: 'paxos/uncommitted-bytes-kept', protocol: 'paxos', what: 'A proposal that lost its slot to another one is counted as uncommitted for ever.',
-    violates: 'Progress: the leader takes nothing any more.', profile: 'options',
-    edits: [{
-      file: 'src/core/paxos/proposals.ts', text: "this.refuse(placed.token, { kind: 'not-leader', leaderId })",
-      run: "this.bytes += placed.bytes; this.refuse(placed.token, { kind: 'not-leader', leaderId })",
-    }],
+    id: 'paxos/uncommitted-bytes-kept',
+    protocol: 'paxos',
+    what: 'A proposal that lost its slot to another one is counted as uncommitted for ever.',
+    violates: 'Progress: the leader takes nothing any more.',
+    profile: 'options',
+    edits: [
+      {
+        file: 'src/core/paxos/proposals.ts',
+        text: "this.refuse(placed.token, { kind: 'not-leader', leaderId })",
+        run: "this.bytes += placed.bytes; this.refuse(placed.token, { kind: 'not-leader', leaderId })",
+      },
+    ],
   },
 ] as const

@@ -1,42 +1,54 @@
 /**
- * Planted bugs of PBFT, each at one place of src/core/pbft. Most show only with a liar in the group; `request-not-authenticated` only where
- * clients' commands can be told from invented ones.
+ * Planted bugs of PBFT, each at one place of src/core/pbft. Most show only with a liar in the group;
+ * `request-not-authenticated` only where clients' commands can be told from invented ones.
  */
 export const PLANTED_PBFT_BUGS = [
   {
-    id: 'pbft/votes-by-message', protocol: 'pbft', what: 'Prepares and commits are tallied by messages instead of distinct senders.',
+    id: 'pbft/votes-by-message',
+    protocol: 'pbft',
+    what: 'Prepares and commits are tallied by messages instead of distinct senders.',
     violates: 'Certificates: a quorum of different replicas; Agreement.',
     edits: [
       { file: 'src/core/pbft/ordering.ts', text: 'slot.prepares.has(sender)', instead: 'false' },
       { file: 'src/core/pbft/ordering.ts', text: 'slot.commits.has(sender)', instead: 'false' },
       {
-        file: 'src/core/pbft/ordering.ts', text: 'prepares.slice(0, needed)',
+        file: 'src/core/pbft/ordering.ts',
+        text: 'prepares.slice(0, needed)',
         instead: 'prepares.filter(({ replica }, i) => prepares[i - 1]?.replica !== replica).slice(0, needed)',
       },
       { file: 'src/core/pbft/slot.ts', text: '!this.has(vote.sender)', instead: 'true' },
     ],
   },
   {
-    id: 'pbft/votes-of-old-views-counted', protocol: 'pbft', what: 'Prepares and commits are not bound to the view: those of earlier views still count.',
+    id: 'pbft/votes-of-old-views-counted',
+    protocol: 'pbft',
+    what: 'Prepares and commits are not bound to the view: those of earlier views still count.',
     violates: 'Certificates: a correct replica is counted for what it did not say in this view.',
     edits: [{ file: 'src/core/pbft/slot.ts', text: 'this.#votes = []', run: '' }],
   },
   {
-    id: 'pbft/prepared-certificate-dropped', protocol: 'pbft', what: 'A view change carries no prepared certificates.',
+    id: 'pbft/prepared-certificate-dropped',
+    protocol: 'pbft',
+    what: 'A view change carries no prepared certificates.',
     violates: 'Prepared Certificates Survive View Changes; Agreement.',
     edits: [{ file: 'src/core/pbft/suspicions.ts', text: 'slot.prepared ? [slot.prepared] : []', instead: '[]' }],
   },
   {
-    id: 'pbft/lowest-view-chosen', protocol: 'pbft', what: 'Of two prepared certificates for one sequence number the one of the lower view is chosen.',
+    id: 'pbft/lowest-view-chosen',
+    protocol: 'pbft',
+    what: 'Of two prepared certificates for one sequence number the one of the lower view is chosen.',
     violates: 'Prepared Certificates Survive View Changes; Agreement.',
     edits: [{ file: 'src/core/pbft/view-entry.ts', text: 'one.view > other.view', instead: 'one.view < other.view' }],
   },
   {
-    id: 'pbft/new-view-not-checked', protocol: 'pbft', what: 'A backup enters a new view without computing its content itself.',
+    id: 'pbft/new-view-not-checked',
+    protocol: 'pbft',
+    what: 'A backup enters a new view without computing its content itself.',
     violates: 'Prepared Certificates Survive View Changes; Agreement.',
     edits: [
       {
-        file: 'src/core/pbft/view-entry.ts', text: "state.out.controls.push({ token: asked.token, outcome: { kind: 'done' } })\n}",
+        file: 'src/core/pbft/view-entry.ts',
+        text: "state.out.controls.push({ token: asked.token, outcome: { kind: 'done' } })\n}",
         add: `
         function uncheckedPlan(state, { view, viewChanges }) {
           const found = viewChanges.map((frame) => decodeFrame(frame))
@@ -48,145 +60,254 @@ export const PLANTED_PBFT_BUGS = [
         }
         `,
       },
-      { file: 'src/core/pbft/view-entry.ts', text: 'checkedPlan(state, message)', instead: 'checkedPlan(state, message) ?? uncheckedPlan(state, message)' },
+      {
+        file: 'src/core/pbft/view-entry.ts',
+        text: 'checkedPlan(state, message)',
+        instead: 'checkedPlan(state, message) ?? uncheckedPlan(state, message)',
+      },
     ],
   },
   {
-    id: 'pbft/new-view-by-fewer', protocol: 'pbft', what: 'A new-view counts with less than a quorum of view changes.',
+    id: 'pbft/new-view-by-fewer',
+    protocol: 'pbft',
+    what: 'A new-view counts with less than a quorum of view changes.',
     violates: 'Certificates; Prepared Certificates Survive View Changes.',
     edits: [{ file: 'src/core/pbft/view-entry.ts', text: 'senders.size < state.group.quorum.size', instead: 'false' }],
   },
   {
-    id: 'pbft/stated-checkpoint-not-checked', protocol: 'pbft', what: 'The checkpoint that a view change states is taken without its certificate.',
+    id: 'pbft/stated-checkpoint-not-checked',
+    protocol: 'pbft',
+    what: 'The checkpoint that a view change states is taken without its certificate.',
     violates: 'Stable Checkpoints: a quorum holds the state.',
     edits: [{ file: 'src/core/pbft/view-entry.ts', text: '!isStable(state, stable)', instead: 'false' }],
   },
   {
-    id: 'pbft/commit-by-f-plus-one', protocol: 'pbft', what: 'f + 1 commits are taken for a quorum.',
+    id: 'pbft/commit-by-f-plus-one',
+    protocol: 'pbft',
+    what: 'f + 1 commits are taken for a quorum.',
     violates: 'Certificates; Agreement after a view change.',
     edits: [
-      { file: 'src/core/pbft/ordering.ts', text: 'votes.length >= state.group.quorum.size', instead: 'votes.length >= state.group.quorum.weakSize' },
       {
-        file: 'src/core/pbft/group.ts', text: "this.#areSigned('commit', certificate, certificate.commits, this.quorum.size)",
+        file: 'src/core/pbft/ordering.ts',
+        text: 'votes.length >= state.group.quorum.size',
+        instead: 'votes.length >= state.group.quorum.weakSize',
+      },
+      {
+        file: 'src/core/pbft/group.ts',
+        text: "this.#areSigned('commit', certificate, certificate.commits, this.quorum.size)",
         instead: "this.#areSigned('commit', certificate, certificate.commits, this.quorum.weakSize)",
       },
     ],
   },
   {
-    id: 'pbft/checkpoint-stable-on-own-word', protocol: 'pbft', what: 'A replica takes its own checkpoint for stable and forgets what others still need.',
+    id: 'pbft/checkpoint-stable-on-own-word',
+    protocol: 'pbft',
+    what: 'A replica takes its own checkpoint for stable and forgets what others still need.',
     violates: 'Stable Checkpoints: a quorum holds the state.',
-    edits: [{
-      file: 'src/core/pbft/checkpoints.ts', text: 'certificateOf(state, checkpoint.sequence, checkpoint.digest, state.group.quorum.size)',
-      instead: 'certificateOf(state, checkpoint.sequence, checkpoint.digest, sender === state.me ? 1 : state.group.quorum.size)',
-    }],
+    edits: [
+      {
+        file: 'src/core/pbft/checkpoints.ts',
+        text: 'certificateOf(state, checkpoint.sequence, checkpoint.digest, state.group.quorum.size)',
+        instead:
+          'certificateOf(state, checkpoint.sequence, checkpoint.digest, sender === state.me ? 1 : state.group.quorum.size)',
+      },
+    ],
   },
   {
-    id: 'pbft/checkpoint-before-durable', protocol: 'pbft', what: 'Who asks is told of a checkpoint before the snapshot of it is on disk.',
+    id: 'pbft/checkpoint-before-durable',
+    protocol: 'pbft',
+    what: 'Who asks is told of a checkpoint before the snapshot of it is on disk.',
     violates: 'Stable Checkpoints: after a crash the state that was vouched for is gone.',
     edits: [{ file: 'src/core/pbft/checkpoints.ts', text: 'index > state.durableSnapshot', instead: 'false' }],
   },
   {
-    id: 'pbft/future-watermark-accepted', protocol: 'pbft', what: 'Sequence numbers above the high watermark are given out and accepted.',
+    id: 'pbft/future-watermark-accepted',
+    protocol: 'pbft',
+    what: 'Sequence numbers above the high watermark are given out and accepted.',
     violates: 'Watermarks.',
     edits: [{ file: 'src/core/pbft/ordering.ts', text: 'sequence <= state.highWatermark', instead: 'true' }],
   },
   {
-    id: 'pbft/duplicates-executed', protocol: 'pbft', what: 'A request that was ordered twice is executed twice.',
+    id: 'pbft/duplicates-executed',
+    protocol: 'pbft',
+    what: 'A request that was ordered twice is executed twice.',
     violates: 'One Execution per Request.',
     edits: [{ file: 'src/core/pbft/execution.ts', text: 'state.window.has(item.id)', instead: 'false' }],
   },
   {
-    id: 'pbft/request-window-not-checkpointed', protocol: 'pbft', what: 'The requests that were executed last are no part of the checkpointed state.',
+    id: 'pbft/request-window-not-checkpointed',
+    protocol: 'pbft',
+    what: 'The requests that were executed last are no part of the checkpointed state.',
     violates: 'One Execution per Request, after a state transfer or a restart; Stable Checkpoints (digests differ).',
-    edits: [{ file: 'src/core/pbft/checkpoints.ts', text: 'kept ?? state.window.encode()', instead: 'new Uint8Array(0)' }],
+    edits: [
+      { file: 'src/core/pbft/checkpoints.ts', text: 'kept ?? state.window.encode()', instead: 'new Uint8Array(0)' },
+    ],
   },
   {
-    id: 'pbft/second-pre-prepare-accepted', protocol: 'pbft', what: 'A second pre-prepare for the same view and sequence number replaces the first.',
+    id: 'pbft/second-pre-prepare-accepted',
+    protocol: 'pbft',
+    what: 'A second pre-prepare for the same view and sequence number replaces the first.',
     violates: 'No Contradiction; Agreement.',
-    edits: [{
-      file: 'src/core/pbft/ordering.ts', text: 'if (state.group.isProposal(message)) reportEquivocation(state, slot.proposal, message)\n    return',
-      run: 'slot.isAnswered = false; slot.isPrepared = false',
-    }],
+    edits: [
+      {
+        file: 'src/core/pbft/ordering.ts',
+        text: 'if (state.group.isProposal(message)) reportEquivocation(state, slot.proposal, message)\n    return',
+        run: 'slot.isAnswered = false; slot.isPrepared = false',
+      },
+    ],
   },
   {
-    id: 'pbft/timer-restarted-by-requests', protocol: 'pbft', what: 'Every request that arrives restarts the progress timer.',
+    id: 'pbft/timer-restarted-by-requests',
+    protocol: 'pbft',
+    what: 'Every request that arrives restarts the progress timer.',
     violates: 'Progress under a silent primary.',
     edits: [
-      { file: 'src/core/pbft/requests.ts', text: 'addOwn(state, item, token)', instead: 'state.timer = 0, addOwn(state, item, token)' },
-      { file: 'src/core/pbft/requests.ts', text: 'if (items === null) return', run: 'if (items === null) return; state.timer = 0' },
+      {
+        file: 'src/core/pbft/requests.ts',
+        text: 'addOwn(state, item, token)',
+        instead: 'state.timer = 0, addOwn(state, item, token)',
+      },
+      {
+        file: 'src/core/pbft/requests.ts',
+        text: 'if (items === null) return',
+        run: 'if (items === null) return; state.timer = 0',
+      },
       { file: 'src/core/pbft/timers.ts', text: 'tickOldest(state)', instead: '0' },
     ],
   },
   {
-    id: 'pbft/leaves-alone', protocol: 'pbft', what: 'A replica that gives up on a view leaves it, without waiting for others who do.',
-    violates: 'Convergence: after a cut it stands alone in the next view, where the others have no reason to follow it.',
+    id: 'pbft/leaves-alone',
+    protocol: 'pbft',
+    what: 'A replica that gives up on a view leaves it, without waiting for others who do.',
+    violates:
+      'Convergence: after a cut it stands alone in the next view, where the others have no reason to follow it.',
     edits: [
       { file: 'src/core/pbft/timers.ts', text: '!isInTouch(state)', instead: 'false' },
       {
-        file: 'src/core/pbft/suspicions.ts', text: 'if (isSaid && state.ticks % state.config.timing.heartbeatTicks !== 0) return',
+        file: 'src/core/pbft/suspicions.ts',
+        text: 'if (isSaid && state.ticks % state.config.timing.heartbeatTicks !== 0) return',
         run: 'return startViewChange(state, state.view + 1, why, [])',
       },
     ],
   },
   {
-    id: 'pbft/starved-request-not-noticed', protocol: 'pbft', what: 'A replica is content with its primary as long as anything is executed.',
-    violates: 'Progress of a client that the primary starves.', profile: 'cunning',
+    id: 'pbft/starved-request-not-noticed',
+    protocol: 'pbft',
+    what: 'A replica is content with its primary as long as anything is executed.',
+    violates: 'Progress of a client that the primary starves.',
+    profile: 'cunning',
     edits: [{ file: 'src/core/pbft/timers.ts', text: 'tickOldest(state)', instead: '0' }],
   },
   {
-    id: 'pbft/view-changes-of-any-view', protocol: 'pbft', what: 'The view changes inside a new-view may be of earlier views.',
-    violates: 'Prepared Certificates Survive View Changes; Agreement.', profile: 'cunning',
+    id: 'pbft/view-changes-of-any-view',
+    protocol: 'pbft',
+    what: 'The view changes inside a new-view may be of earlier views.',
+    violates: 'Prepared Certificates Survive View Changes; Agreement.',
+    profile: 'cunning',
     edits: [{ file: 'src/core/pbft/view-entry.ts', text: 'found.message.view !== message.view', instead: 'false' }],
   },
   {
-    id: 'pbft/timeout-not-doubled', protocol: 'pbft', what: 'The view-change timeout is short and stays what it is.',
+    id: 'pbft/timeout-not-doubled',
+    protocol: 'pbft',
+    what: 'The view-change timeout is short and stays what it is.',
     violates: 'Progress once the network is slower than the timeout.',
-    edits: [{
-      file: 'src/core/pbft/state.ts', text: 'TIMEOUT_ELECTIONS * this.config.timing.electionTicks * 2 ** Math.min(this.attempts, DOUBLINGS_MAX)',
-      instead: 'this.config.timing.heartbeatTicks',
-    }],
+    edits: [
+      {
+        file: 'src/core/pbft/state.ts',
+        text: 'TIMEOUT_ELECTIONS * this.config.timing.electionTicks * 2 ** Math.min(this.attempts, DOUBLINGS_MAX)',
+        instead: 'this.config.timing.heartbeatTicks',
+      },
+    ],
   },
   {
-    id: 'pbft/timeout-stays', protocol: 'pbft', what: 'The view-change timeout is right for a usual network, and is never doubled.',
-    violates: 'Progress where messages take as long as that.', profile: 'timeouts',
-    edits: [{
-      file: 'src/core/pbft/state.ts', text: 'TIMEOUT_ELECTIONS * this.config.timing.electionTicks * 2 ** Math.min(this.attempts, DOUBLINGS_MAX)',
-      instead: 'TIMEOUT_ELECTIONS * this.config.timing.electionTicks',
-    }],
+    id: 'pbft/timeout-stays',
+    protocol: 'pbft',
+    what: 'The view-change timeout is right for a usual network, and is never doubled.',
+    violates: 'Progress where messages take as long as that.',
+    profile: 'timeouts',
+    edits: [
+      {
+        file: 'src/core/pbft/state.ts',
+        text: 'TIMEOUT_ELECTIONS * this.config.timing.electionTicks * 2 ** Math.min(this.attempts, DOUBLINGS_MAX)',
+        instead: 'TIMEOUT_ELECTIONS * this.config.timing.electionTicks',
+      },
+    ],
   },
   {
-    id: 'pbft/signature-not-checked', protocol: 'pbft', what: 'Signatures are not verified.',
+    id: 'pbft/signature-not-checked',
+    protocol: 'pbft',
+    what: 'Signatures are not verified.',
     violates: 'Certificates: a correct replica is counted for what it never said.',
-    edits: [{ file: 'src/core/pbft/group.ts', text: 'id !== undefined && this.#signer.verify(id, this.#inContext(signed), signature)', instead: 'true' }],
+    edits: [
+      {
+        file: 'src/core/pbft/group.ts',
+        text: 'id !== undefined && this.#signer.verify(id, this.#inContext(signed), signature)',
+        instead: 'true',
+      },
+    ],
   },
   {
-    id: 'pbft/sender-not-compared', protocol: 'pbft', what: 'The sender that the transport names is not compared with the one that signed.',
+    id: 'pbft/sender-not-compared',
+    protocol: 'pbft',
+    what: 'The sender that the transport names is not compared with the one that signed.',
     violates: 'Certificates: statements are taken from other hands.',
     edits: [
-      { file: 'src/core/pbft/machine.ts', text: 'this.#state.group.positionOf(from) !== found.sender', instead: 'this.#state.group.positionOf(from) === null' },
       {
-        file: 'src/core/pbft/machine.ts', text: 'this.#dispatch(found, bytes)',
+        file: 'src/core/pbft/machine.ts',
+        text: 'this.#state.group.positionOf(from) !== found.sender',
+        instead: 'this.#state.group.positionOf(from) === null',
+      },
+      {
+        file: 'src/core/pbft/machine.ts',
+        text: 'this.#dispatch(found, bytes)',
         run: "const sender = this.#state.group.idOf(found.sender); if (from !== sender) this.#state.note({ kind: 'relayed', from, sender }); this.#dispatch(found, bytes)",
       },
     ],
   },
   {
-    id: 'pbft/digest-not-checked', protocol: 'pbft', what: 'The batch of a pre-prepare is not compared with its digest.',
+    id: 'pbft/digest-not-checked',
+    protocol: 'pbft',
+    what: 'The batch of a pre-prepare is not compared with its digest.',
     violates: 'Agreement of states: replicas execute different batches under one digest.',
-    edits: [{ file: 'src/core/pbft/ordering.ts', text: '!isSame(state.group.batchDigest(sequence, batch), digest)', instead: 'false' }],
+    edits: [
+      {
+        file: 'src/core/pbft/ordering.ts',
+        text: '!isSame(state.group.batchDigest(sequence, batch), digest)',
+        instead: 'false',
+      },
+    ],
   },
   {
-    id: 'pbft/markers-foreseeable', protocol: 'pbft', what: 'The marks of reads come from a small generator, whose state one mark gives away.',
-    violates: 'Linearizability: a liar has the next mark ordered early, and a replica that is behind answers from the past.',
-    edits: [{ file: 'src/sim/protocols/pbft.ts', text: 'this.#keys.secretRandom(nodeId, config.random)', instead: 'config.random' }],
+    id: 'pbft/markers-foreseeable',
+    protocol: 'pbft',
+    what: 'The marks of reads come from a small generator, whose state one mark gives away.',
+    violates:
+      'Linearizability: a liar has the next mark ordered early, and a replica that is behind answers from the past.',
+    edits: [
+      {
+        file: 'src/sim/protocols/pbft.ts',
+        text: 'this.#keys.secretRandom(nodeId, config.random)',
+        instead: 'config.random',
+      },
+    ],
   },
   {
-    id: 'pbft/request-not-authenticated', protocol: 'pbft', what: 'Requests are not checked to be of a client.',
+    id: 'pbft/request-not-authenticated',
+    protocol: 'pbft',
+    what: 'Requests are not checked to be of a client.',
     violates: 'Validity.',
-    edits: [{ file: 'src/core/pbft/ordering.ts', text: "item.kind === 'marker' || state.authenticate(item.data)", instead: 'true' }],
+    edits: [
+      {
+        file: 'src/core/pbft/ordering.ts',
+        text: "item.kind === 'marker' || state.authenticate(item.data)",
+        instead: 'true',
+      },
+    ],
   },
   {
-    id: 'pbft/transferred-state-not-verified', protocol: 'pbft', what: 'A state that was transferred is not compared with the digest of its certificate.',
+    id: 'pbft/transferred-state-not-verified',
+    protocol: 'pbft',
+    what: 'A state that was transferred is not compared with the digest of its certificate.',
     violates: 'Agreement of states; One Execution per Request.',
     edits: [
       { file: 'src/core/pbft/transfer.ts', text: 'isSame(digest, certificate.digest)', instead: 'true' },
@@ -194,83 +315,165 @@ export const PLANTED_PBFT_BUGS = [
     ],
   },
   {
-    id: 'pbft/fetched-entries-not-checked', protocol: 'pbft', what: 'Committed batches that were fetched are taken without their certificates.',
+    id: 'pbft/fetched-entries-not-checked',
+    protocol: 'pbft',
+    what: 'Committed batches that were fetched are taken without their certificates.',
     violates: 'Agreement; Certificates.',
-    edits: [{ file: 'src/core/pbft/catch-up.ts', text: '!isBound || !state.group.isCommitted(entry) || decodeBatch(state.group, entry.batch) === null', instead: 'false' }],
+    edits: [
+      {
+        file: 'src/core/pbft/catch-up.ts',
+        text: '!isBound || !state.group.isCommitted(entry) || decodeBatch(state.group, entry.batch) === null',
+        instead: 'false',
+      },
+    ],
   },
   {
-    id: 'pbft/prepare-before-durable', protocol: 'pbft', what: 'A prepare leaves before the pre-prepare that it answers is on disk.',
+    id: 'pbft/prepare-before-durable',
+    protocol: 'pbft',
+    what: 'A prepare leaves before the pre-prepare that it answers is on disk.',
     violates: 'No Contradiction across a crash.',
-    edits: [{
-      file: 'src/core/pbft/ordering.ts', text: "state.broadcastFrame('prepare', encodeStatementFrame(signed, signature, proposal.signature), 'durable')",
-      run: "state.noteSaid('prepare', proposal); state.broadcastFrame('prepare', encodeStatementFrame(signed, signature, proposal.signature), 'now')",
-    }],
+    edits: [
+      {
+        file: 'src/core/pbft/ordering.ts',
+        text: "state.broadcastFrame('prepare', encodeStatementFrame(signed, signature, proposal.signature), 'durable')",
+        run: "state.noteSaid('prepare', proposal); state.broadcastFrame('prepare', encodeStatementFrame(signed, signature, proposal.signature), 'now')",
+      },
+    ],
   },
   {
-    id: 'pbft/pre-prepare-before-durable', protocol: 'pbft', what: 'A pre-prepare leaves before it is on the disk of its primary.',
+    id: 'pbft/pre-prepare-before-durable',
+    protocol: 'pbft',
+    what: 'A pre-prepare leaves before it is on the disk of its primary.',
     violates: 'Certificates: after a crash the primary may give the number to another batch.',
-    edits: [{ file: 'src/core/pbft/ordering.ts', text: "state.broadcastFrame('pre-prepare', frame, 'durable')", run: "state.broadcastFrame('pre-prepare', frame, 'now')" }],
+    edits: [
+      {
+        file: 'src/core/pbft/ordering.ts',
+        text: "state.broadcastFrame('pre-prepare', frame, 'durable')",
+        run: "state.broadcastFrame('pre-prepare', frame, 'now')",
+      },
+    ],
   },
   {
-    id: 'pbft/view-change-before-durable', protocol: 'pbft', what: 'A view change leaves before it is on disk.',
+    id: 'pbft/view-change-before-durable',
+    protocol: 'pbft',
+    what: 'A view change leaves before it is on disk.',
     violates: 'Certificates: after a crash the replica speaks in the view that it left.',
-    edits: [{ file: 'src/core/pbft/suspicions.ts', text: "state.broadcastFrame('view-change', frame, 'durable')", run: "state.broadcastFrame('view-change', frame, 'now')" }],
+    edits: [
+      {
+        file: 'src/core/pbft/suspicions.ts',
+        text: "state.broadcastFrame('view-change', frame, 'durable')",
+        run: "state.broadcastFrame('view-change', frame, 'now')",
+      },
+    ],
   },
   {
-    id: 'pbft/view-change-not-persisted', protocol: 'pbft', what: 'A replica that has left a view forgets that in a crash.',
+    id: 'pbft/view-change-not-persisted',
+    protocol: 'pbft',
+    what: 'A replica that has left a view forgets that in a crash.',
     violates: 'Views Are Monotonic.',
-    edits: [{ file: 'src/core/pbft/suspicions.ts', text: "state.out.record(viewChangeRecord(frame), 'view')", run: '' }],
+    edits: [
+      { file: 'src/core/pbft/suspicions.ts', text: "state.out.record(viewChangeRecord(frame), 'view')", run: '' },
+    ],
   },
   {
-    id: 'pbft/new-view-before-durable', protocol: 'pbft', what: 'Who asks is sent the new-view before it is on the disk of its primary.',
+    id: 'pbft/new-view-before-durable',
+    protocol: 'pbft',
+    what: 'Who asks is sent the new-view before it is on the disk of its primary.',
     violates: 'No Contradiction: after a crash the primary can open the same view with another content.',
-    edits: [{
-      file: 'src/core/pbft/catch-up.ts', text: "if (state.isNewViewDurable) state.sendFrame(sender, 'new-view', state.newViewFrame)",
-      run: "state.note({ kind: 'opened', view: state.view }); state.sendFrame(sender, 'new-view', state.newViewFrame)",
-    }],
+    edits: [
+      {
+        file: 'src/core/pbft/catch-up.ts',
+        text: "if (state.isNewViewDurable) state.sendFrame(sender, 'new-view', state.newViewFrame)",
+        run: "state.note({ kind: 'opened', view: state.view }); state.sendFrame(sender, 'new-view', state.newViewFrame)",
+      },
+    ],
   },
   {
-    id: 'pbft/released-before-stable-is-durable', protocol: 'pbft',
+    id: 'pbft/released-before-stable-is-durable',
+    protocol: 'pbft',
     what: 'Records are given back when a checkpoint is stable, before its certificate is on disk.',
-    violates: 'Garbage Collection: after a crash a replica would know neither the checkpoint nor what it said before it.',
-    edits: [{ file: 'src/core/pbft/machine.ts', text: 'this.#locations.oldest(this.#state.durableStable)', instead: 'this.#locations.oldest(this.#state.stable.sequence)' }],
+    violates:
+      'Garbage Collection: after a crash a replica would know neither the checkpoint nor what it said before it.',
+    edits: [
+      {
+        file: 'src/core/pbft/machine.ts',
+        text: 'this.#locations.oldest(this.#state.durableStable)',
+        instead: 'this.#locations.oldest(this.#state.stable.sequence)',
+      },
+    ],
   },
 ] as const
 
 /** Of an option that is off unless someone turns it on. */
 export const PLANTED_TENTATIVE_BUGS = [
   {
-    id: 'pbft/tentative-reply-by-f-plus-one', protocol: 'pbft', what: 'A client takes a result that f + 1 replicas have executed tentatively.',
+    id: 'pbft/tentative-reply-by-f-plus-one',
+    protocol: 'pbft',
+    what: 'A client takes a result that f + 1 replicas have executed tentatively.',
     violates: 'Accepted Tentative Results Are Kept: what it was told may be undone by a view change.',
-    edits: [{ file: 'src/core/pbft/reply-quorum.ts', text: 'givers.size >= this.#quorum.size', instead: 'givers.size >= this.#quorum.weakSize' }],
+    edits: [
+      {
+        file: 'src/core/pbft/reply-quorum.ts',
+        text: 'givers.size >= this.#quorum.size',
+        instead: 'givers.size >= this.#quorum.weakSize',
+      },
+    ],
   },
   {
-    id: 'pbft/tentative-not-rolled-back', protocol: 'pbft', what: 'A view change leaves the state as the tentative execution made it.',
+    id: 'pbft/tentative-not-rolled-back',
+    protocol: 'pbft',
+    what: 'A view change leaves the state as the tentative execution made it.',
     violates: 'State Machine Safety; Exactly-Once.',
-    edits: [{ file: 'src/core/statemachine/revocable.ts', text: 'if (hash === null) return', run: 'this.#ahead = []; this.#hash = null; return' }],
+    edits: [
+      {
+        file: 'src/core/statemachine/revocable.ts',
+        text: 'if (hash === null) return',
+        run: 'this.#ahead = []; this.#hash = null; return',
+      },
+    ],
   },
   {
-    id: 'pbft/checkpoint-of-tentative-state', protocol: 'pbft', what: 'A checkpoint is taken behind the tentative execution of what follows it.',
+    id: 'pbft/checkpoint-of-tentative-state',
+    protocol: 'pbft',
+    what: 'A checkpoint is taken behind the tentative execution of what follows it.',
     violates: 'Stable Checkpoints: replicas vouch for different states.',
     edits: [
-      { file: 'src/core/statemachine/revocable.ts', text: "assert(this.#hash === null, 'a snapshot holds nothing that may be taken back')", run: '' },
-      { file: 'src/runtime/driver/driver.ts', text: 'this.#steps.push(effects)', run: 'this.#steps.push({ ...effects, checkpoint: false })' },
       {
-        file: 'src/runtime/driver/driver.ts', text: 'if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#ahead.execute(effects.tentative, this.#proposals)',
+        file: 'src/core/statemachine/revocable.ts',
+        text: "assert(this.#hash === null, 'a snapshot holds nothing that may be taken back')",
+        run: '',
+      },
+      {
+        file: 'src/runtime/driver/driver.ts',
+        text: 'this.#steps.push(effects)',
+        run: 'this.#steps.push({ ...effects, checkpoint: false })',
+      },
+      {
+        file: 'src/runtime/driver/driver.ts',
+        text: `if (effects.tentative && !hasMoreSteps && !this.#hasStopped())
+      this.#ahead.execute(effects.tentative, this.#proposals)`,
         run: 'if (effects.tentative && !hasMoreSteps && !this.#hasStopped()) this.#ahead.execute(effects.tentative, this.#proposals); if (effects.checkpoint) this.#snapshots.take(this.#appliedIndex)',
       },
     ],
   },
   {
-    id: 'pbft/tentative-above-uncommitted', protocol: 'pbft', what: 'A batch is executed tentatively although the one below it is not committed.',
+    id: 'pbft/tentative-above-uncommitted',
+    protocol: 'pbft',
+    what: 'A batch is executed tentatively although the one below it is not committed.',
     violates: 'Accepted Tentative Results Are Kept; Linearizability.',
-    edits: [{
-      file: 'src/core/pbft/tentative.ts', text: 'state.slots.get(state.executed + 1)',
-      instead: '[1, 2].map((more) => state.slots.get(state.executed + more)).find((each) => each?.isPrepared && each.commits.has(state.me) && each.batch(each.proposal.digest))',
-    }],
+    edits: [
+      {
+        file: 'src/core/pbft/tentative.ts',
+        text: 'state.slots.get(state.executed + 1)',
+        instead:
+          '[1, 2].map((more) => state.slots.get(state.executed + more)).find((each) => each?.isPrepared && each.commits.has(state.me) && each.batch(each.proposal.digest))',
+      },
+    ],
   },
   {
-    id: 'pbft/tentative-before-durable', protocol: 'pbft', what: 'A batch is executed tentatively, and clients are told, before its prepared certificate is on disk.',
+    id: 'pbft/tentative-before-durable',
+    protocol: 'pbft',
+    what: 'A batch is executed tentatively, and clients are told, before its prepared certificate is on disk.',
     violates: 'Accepted Tentative Results Are Kept, after several crashes at once.',
     edits: [{ file: 'src/core/pbft/tentative.ts', text: '!slot.commits.has(state.me)', instead: 'false' }],
   },

@@ -14,6 +14,9 @@ export const plantedBugs = (): Plugin => ({
   name: 'planted-bugs',
   enforce: 'pre',
   // Vitest keeps transformed files from run to run, and must make them again when a bug is added or changed.
-  configureVitest: ({ defineCacheKeyGenerator }) => { defineCacheKeyGenerator(() => DIGEST) },
-  transform: (code, id) => withBugs(path.relative(root, id.split('?')[0] ?? id).replaceAll(path.sep, '/'), code, PLANTED_BUGS, SWITCH),
+  configureVitest: ({ defineCacheKeyGenerator }) => {
+    defineCacheKeyGenerator(() => DIGEST)
+  },
+  transform: (code, id) =>
+    withBugs(path.relative(root, id.split('?')[0] ?? id).replaceAll(path.sep, '/'), code, PLANTED_BUGS, SWITCH),
 })

@@ -9,23 +9,49 @@ const LIVES = inFolder('lives')
 
 const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
   {
-    id: 'quorum/no-write-back', what: 'A strong read answers before W members hold what it shows.', violates: 'Linearizability: new, then old.', profile: 'reads',
-    edits: [{ file: COORDINATOR, text: "if (needsMeeting(request.level)) return this.#store(request, store, holders, 'not-yet', done)", run: '' }],
+    id: 'quorum/no-write-back',
+    what: 'A strong read answers before W members hold what it shows.',
+    violates: 'Linearizability: new, then old.',
+    profile: 'reads',
+    edits: [
+      {
+        file: COORDINATOR,
+        text: "if (needsMeeting(request.level)) return this.#store(request, store, holders, 'not-yet', done)",
+        run: '',
+      },
+    ],
   },
   {
-    id: 'quorum/sets-do-not-meet', what: 'R + W = N passes for strong.', violates: 'Linearizability.', profile: 'reads',
+    id: 'quorum/sets-do-not-meet',
+    what: 'R + W = N passes for strong.',
+    violates: 'Linearizability.',
+    profile: 'reads',
     edits: [{ file: inFolder('description'), text: 'read + write > members', instead: 'read + write >= members' }],
   },
   {
-    id: 'quorum/hint-counted', what: 'The hint for a member that is down counts towards W.', violates: 'Nothing Lost.',
-    edits: [{ file: COORDINATOR, text: 'new Set<string>()', instead: 'new Set([...this.#member.peers.values()].filter((peer) => !this.#member.isHeard(peer)).map((peer) => peer.id))' }],
+    id: 'quorum/hint-counted',
+    what: 'The hint for a member that is down counts towards W.',
+    violates: 'Nothing Lost.',
+    edits: [
+      {
+        file: COORDINATOR,
+        text: 'new Set<string>()',
+        instead:
+          'new Set([...this.#member.peers.values()].filter((peer) => !this.#member.isHeard(peer)).map((peer) => peer.id))',
+      },
+    ],
   },
   {
-    id: 'quorum/stamp-of-own-clock', what: 'A strong write asks nobody for stamps first.', violates: 'Linearizability: the later write loses.', profile: 'reads',
+    id: 'quorum/stamp-of-own-clock',
+    what: 'A strong write asks nobody for stamps first.',
+    violates: 'Linearizability: the later write loses.',
+    profile: 'reads',
     edits: [{ file: COORDINATOR, text: "request.level === 'eventual'", instead: 'true' }],
   },
   {
-    id: 'quorum/number-reused', what: 'The number of a write is not made durable, so a crash gives it out again.', violates: 'Dots Unique.',
+    id: 'quorum/number-reused',
+    what: 'The number of a write is not made durable, so a crash gives it out again.',
+    violates: 'Dots Unique.',
     edits: [
       { file: COORDINATOR, text: 'replica.hold(position)', run: 'replica.holds = join(replica.holds, position)' },
       // Else the member learns from its peers that it has lost something.
@@ -34,62 +60,125 @@ const BUGS: readonly Omit<BugWithEdits, 'protocol'>[] = [
     ],
   },
   {
-    id: 'quorum/context-ignored', what: 'A put does not replace what its client had seen.', violates: 'Siblings Concurrent.',
-    edits: [{
-      file: COORDINATOR, text: 'changeOf(before, operation, id, replica.keys.rules)',
-      instead: "changeOf(before, operation.kind === 'replace' && operation.value ? { ...operation, kind: 'put' } : operation, id, replica.keys.rules)",
-    }],
+    id: 'quorum/context-ignored',
+    what: 'A put does not replace what its client had seen.',
+    violates: 'Siblings Concurrent.',
+    edits: [
+      {
+        file: COORDINATOR,
+        text: 'changeOf(before, operation, id, replica.keys.rules)',
+        instead:
+          "changeOf(before, operation.kind === 'replace' && operation.value ? { ...operation, kind: 'put' } : operation, id, replica.keys.rules)",
+      },
+    ],
   },
   {
-    id: 'quorum/deletion-forgotten-early', what: 'A deletion is forgotten although a member that is away does not hold it.',
+    id: 'quorum/deletion-forgotten-early',
+    what: 'A deletion is forgotten although a member that is away does not hold it.',
     violates: 'Forgotten Only When Held by All, which Convergence rests on.',
-    edits: [{
-      file: MACHINE, text: '[...peers.values()].map(({ settled }) => numberOf(settled, id))',
-      instead: '[...peers.values()].filter((peer) => this.member.isHeard(peer)).map(({ settled }) => numberOf(settled, id))',
-    }],
+    edits: [
+      {
+        file: MACHINE,
+        text: '[...peers.values()].map(({ settled }) => numberOf(settled, id))',
+        instead:
+          '[...peers.values()].filter((peer) => this.member.isHeard(peer)).map(({ settled }) => numberOf(settled, id))',
+      },
+    ],
   },
   {
-    id: 'quorum/late-answer-counted', what: 'The answer to an earlier read counts for a strong one that is open.', violates: 'Linearizability.', profile: 'reads',
-    edits: [{
-      file: COORDINATOR, text: 'this.#rounds.get(answer.request)',
-      instead: "this.#rounds.get(answer.request) ?? [...this.#rounds.values()].find(({ question, request }) => question.kind === 'read' && request.level === 'strong')",
-    }],
+    id: 'quorum/late-answer-counted',
+    what: 'The answer to an earlier read counts for a strong one that is open.',
+    violates: 'Linearizability.',
+    profile: 'reads',
+    edits: [
+      {
+        file: COORDINATOR,
+        text: 'this.#rounds.get(answer.request)',
+        instead:
+          "this.#rounds.get(answer.request) ?? [...this.#rounds.values()].find(({ question, request }) => question.kind === 'read' && request.level === 'strong')",
+      },
+    ],
   },
   {
-    id: 'quorum/forgotten-without-a-floor', what: 'Nothing is left of a forgotten deletion, so a late message brings the value back.', violates: 'Convergence, or No Gaps before it.',
+    id: 'quorum/forgotten-without-a-floor',
+    what: 'Nothing is left of a forgotten deletion, so a late message brings the value back.',
+    violates: 'Convergence, or No Gaps before it.',
     edits: [{ file: REPLICA, text: '{ context: this.floor, versions: [] }', instead: 'NO_STATE' }],
   },
   {
-    id: 'quorum/forgotten-before-its-rivals', what: 'A deletion is forgotten while a write that loses to it is still on its way.', violates: 'Forgotten Only When Held by All.', profile: 'conflicts',
+    id: 'quorum/forgotten-before-its-rivals',
+    what: 'A deletion is forgotten while a write that loses to it is still on its way.',
+    violates: 'Forgotten Only When Held by All.',
+    profile: 'conflicts',
     edits: [{ file: MACHINE, text: 'numberOf(holds, peer.id) <= numberOf(replica.holds, peer.id)', instead: 'true' }],
   },
   {
-    id: 'quorum/gap-skipped', what: 'A member that gets one write claims all before it.', violates: 'No Gaps.',
+    id: 'quorum/gap-skipped',
+    what: 'A member that gets one write claims all before it.',
+    violates: 'No Gaps.',
     edits: [{ file: MACHINE, text: 'message.after <= numberOf(replica.holds, peer.id)', instead: 'true' }],
   },
   {
-    id: 'quorum/pass-ends-early', what: 'A pass of anti-entropy ends with its first answer.', violates: 'No Gaps.',
-    edits: [{ file: inFolder('anti-entropy'), text: 'pass.open.size > 0', instead: 'pass.holds.size === 0 && pass.open.size > 0' }],
+    id: 'quorum/pass-ends-early',
+    what: 'A pass of anti-entropy ends with its first answer.',
+    violates: 'No Gaps.',
+    edits: [
+      {
+        file: inFolder('anti-entropy'),
+        text: 'pass.open.size > 0',
+        instead: 'pass.holds.size === 0 && pass.open.size > 0',
+      },
+    ],
   },
   {
-    id: 'quorum/session-ignored', what: 'R answers do, whatever the session has written.', violates: 'Read Your Writes.', profile: 'reads',
+    id: 'quorum/session-ignored',
+    what: 'R answers do, whatever the session has written.',
+    violates: 'Read Your Writes.',
+    profile: 'reads',
     edits: [{ file: COORDINATOR, text: 'join(seen, request.after)', instead: 'seen' }],
   },
   {
-    id: 'quorum/stamps-not-seen', what: 'The clock ignores the stamps of other members.', violates: 'Seen Loses.',
+    id: 'quorum/stamps-not-seen',
+    what: 'The clock ignores the stamps of other members.',
+    violates: 'Seen Loses.',
     edits: [{ file: REPLICA, text: 'this.clock.see(highestStamp(state))', run: '' }],
   },
   {
-    id: 'quorum/filled-by-one', what: 'A member that lost its disk serves once it has pulled from one peer.', violates: 'Nothing Lost.', profile: 'transfers',
-    edits: [{ file: LIVES, text: 'peers.every(({ isPulled }) => isPulled)', instead: 'peers.some(({ isPulled }) => isPulled)' }],
+    id: 'quorum/filled-by-one',
+    what: 'A member that lost its disk serves once it has pulled from one peer.',
+    violates: 'Nothing Lost.',
+    profile: 'transfers',
+    edits: [
+      {
+        file: LIVES,
+        text: 'peers.every(({ isPulled }) => isPulled)',
+        instead: 'peers.some(({ isPulled }) => isPulled)',
+      },
+    ],
   },
   {
-    id: 'store/speaks-before-durable', what: 'Frames of a store leave before its records are durable.', violates: 'Nothing Lost, Dots Unique.',
-    edits: [{ file: 'src/runtime/driver/driver.ts', text: 'this.#appends++', run: 'this.#appends++; this.#send(persist.thenSend)' }],
+    id: 'store/speaks-before-durable',
+    what: 'Frames of a store leave before its records are durable.',
+    violates: 'Nothing Lost, Dots Unique.',
+    edits: [
+      {
+        file: 'src/runtime/driver/driver.ts',
+        text: 'this.#appends++',
+        run: 'this.#appends++; this.#send(persist.thenSend)',
+      },
+    ],
   },
   {
-    id: 'store/answers-before-durable', what: 'A store answers its client before its own disk holds the write.', violates: 'Nothing Lost.',
-    edits: [{ file: 'src/core/machine/store-host.ts', text: 'this.#turn = new Turn()', instead: '(released.push(turn), this.#turn = new Turn())' }],
+    id: 'store/answers-before-durable',
+    what: 'A store answers its client before its own disk holds the write.',
+    violates: 'Nothing Lost.',
+    edits: [
+      {
+        file: 'src/core/machine/store-host.ts',
+        text: 'this.#turn = new Turn()',
+        instead: '(released.push(turn), this.#turn = new Turn())',
+      },
+    ],
   },
 ]
 

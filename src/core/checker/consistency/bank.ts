@@ -1,18 +1,25 @@
-/** Jepsen's bank: transfers move money between accounts, so every read of all accounts shows the same sum. A balance may be negative. */
+/**
+ * Jepsen's bank: transfers move money between accounts, so every read of all accounts shows the same sum. A balance may
+ * be negative.
+ */
 import type { History, Operation } from '../history'
 import { described } from '../linearizability/words'
 import { fieldOf, type Value } from '../values'
 import { fine, unclear, violated, type ConsistencyReport } from './report'
 
 const CHECK = 'constant-sum'
-const isWhole = (value: Value | undefined): value is number | bigint => typeof value === 'bigint' || Number.isInteger(value)
-const balancesOf = (output: Value): readonly Value[] | null => (typeof output === 'object' && output !== null ? Object.values<Value>(output) : null)
+const isWhole = (value: Value | undefined): value is number | bigint =>
+  typeof value === 'bigint' || Number.isInteger(value)
+const balancesOf = (output: Value): readonly Value[] | null =>
+  typeof output === 'object' && output !== null ? Object.values<Value>(output) : null
 
 /** What was expected in the place of this operation; null if it is one of a bank. */
 export function bankExpects({ f, input, output, outcome }: Operation): string | null {
   if (f === 'transfer') return isWhole(fieldOf(input, 'amount')) ? null : 'a transfer with from, to and a whole amount'
   if (f !== 'read') return 'read or transfer'
-  return outcome !== 'ok' || balancesOf(output)?.every((each) => each === null || isWhole(each)) === true ? null : 'a read that answers the whole balance of each account'
+  return outcome !== 'ok' || balancesOf(output)?.every((each) => each === null || isWhole(each)) === true
+    ? null
+    : 'a read that answers the whole balance of each account'
 }
 
 /** Without `total`, the sum that most reads show is taken for the right one. */
@@ -29,7 +36,12 @@ export function checkBank({ operations }: History, total?: bigint): ConsistencyR
   if (usual === undefined) return unclear(CHECK, 'Nobody read the accounts.')
   const right = total ?? usual[0]
   for (const [sum, { first }] of bySum) {
-    if (sum !== right) return violated(CHECK, `${described(first)}: the accounts hold ${sum} together, not ${right}.`, total === undefined ? [usual[1].first, first] : [first])
+    if (sum !== right)
+      return violated(
+        CHECK,
+        `${described(first)}: the accounts hold ${sum} together, not ${right}.`,
+        total === undefined ? [usual[1].first, first] : [first],
+      )
   }
   return fine(CHECK)
 }

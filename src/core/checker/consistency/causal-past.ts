@@ -1,6 +1,6 @@
 /**
- * The causal order of a history: what a process did before, and the write of each value that it read, with everything before that
- * write. A read whose writer cannot be told adds nothing.
+ * The causal order of a history: what a process did before, and the write of each value that it read, with everything
+ * before that write. A read whose writer cannot be told adds nothing.
  */
 import type { ProcessId } from '../history'
 import type { Access, Writers } from './report'
@@ -17,11 +17,16 @@ export function happened(accesses: readonly Access[], writers: Writers): readonl
 
 /** Null if the history is too large. */
 export function causalPastOf(present: readonly Access[], writers: Writers): CausalPast | null {
-  const lanes = new Set(present.map((access) => (access.operation.outcome === 'ok' ? access.operation.process : access))).size
+  const lanes = new Set(
+    present.map((access) => (access.operation.outcome === 'ok' ? access.operation.process : access)),
+  ).size
   return present.length * lanes > CLOCKS_MAX ? null : new CausalPast(present, writers)
 }
 
-/** What happened in one order: the operations of a process, or one of unknown outcome, which comes at any time after those before it. */
+/**
+ * What happened in one order: the operations of a process, or one of unknown outcome, which comes at any time after
+ * those before it.
+ */
 interface Lane {
   readonly number: number
   readonly accesses: Access[]
@@ -47,7 +52,12 @@ export class CausalPast {
       const { process, outcome } = access.operation
       const name = outcome === 'ok' ? process : access
       const after = outcome === 'ok' ? undefined : this.#lanes.get(process)?.accesses.at(-1)
-      const lane = this.#lanes.get(name) ?? { number: this.#lanes.size, accesses: [], writes: new Map<string, number[]>(), after }
+      const lane = this.#lanes.get(name) ?? {
+        number: this.#lanes.size,
+        accesses: [],
+        writes: new Map<string, number[]>(),
+        after,
+      }
       this.#lanes.set(name, lane)
       this.#places.set(access, { lane: lane.number, at: lane.accesses.length })
       lane.accesses.push(access)
@@ -68,19 +78,29 @@ export class CausalPast {
     const ready = lanes.map((_, i) => i)
     for (let number = ready.pop(); number !== undefined; number = ready.pop()) {
       const { accesses, after } = lanes[number] as Lane
-      for (let access = accesses[next[number] as number]; access !== undefined; access = accesses[next[number] as number]) {
-        const source = [this.#writers.sourceOf(access), after].find((each) => each !== undefined && each !== access && !this.#clocks.has(each))
+      for (
+        let access = accesses[next[number] as number];
+        access !== undefined;
+        access = accesses[next[number] as number]
+      ) {
+        const source = [this.#writers.sourceOf(access), after].find(
+          (each) => each !== undefined && each !== access && !this.#clocks.has(each),
+        )
         if (source !== undefined) {
-          waiting.set(source, [...waiting.get(source) ?? [], number])
+          waiting.set(source, [...(waiting.get(source) ?? []), number])
           break
         }
         this.#clocks.set(access, this.#clockOf(access, lanes[number] as Lane, next[number] as number, lanes.length))
         next[number] = (next[number] as number) + 1
-        ready.push(...waiting.get(access) ?? [])
+        ready.push(...(waiting.get(access) ?? []))
         waiting.delete(access)
       }
     }
-    return lanes.flatMap(({ accesses }, i) => accesses.slice(next[i] as number, (next[i] as number) + 1)).find((each) => each.read !== undefined) ?? null
+    return (
+      lanes
+        .flatMap(({ accesses }, i) => accesses.slice(next[i] as number, (next[i] as number) + 1))
+        .find((each) => each.read !== undefined) ?? null
+    )
   }
 
   #clockOf(access: Access, { accesses, after, number }: Lane, at: number, size: number): Int32Array {
@@ -88,18 +108,25 @@ export class CausalPast {
     const clock = before === undefined ? new Int32Array(size) : (this.#clocks.get(before) as Int32Array).slice()
     const source = this.#writers.sourceOf(access)
     const theirs = source === undefined ? undefined : this.#clocks.get(source)
-    if (theirs !== undefined) for (let i = 0; i < size; i++) clock[i] = Math.max(clock[i] as number, theirs[i] as number)
+    if (theirs !== undefined)
+      for (let i = 0; i < size; i++) clock[i] = Math.max(clock[i] as number, theirs[i] as number)
     clock[number] = at + 1
     return clock
   }
 
-  /** Whether `earlier` is in the causal past of `later`. What is in its own causal past, or comes after it, has none that is known. */
+  /**
+   * Whether `earlier` is in the causal past of `later`. What is in its own causal past, or comes after it, has none
+   * that is known.
+   */
   isBefore(earlier: Access, later: Access): boolean {
     const place = this.#places.get(earlier)
     return earlier !== later && place !== undefined && (this.#clocks.get(later)?.[place.lane] ?? 0) > place.at
   }
 
-  /** How `to` came after `from`: both, and the operations between them at which the chain of causes passes from one process to another. */
+  /**
+   * How `to` came after `from`: both, and the operations between them at which the chain of causes passes from one
+   * process to another.
+   */
   chain(from: Access, to: Access): Access[] {
     const later = new Map<Access, { readonly access: Access; readonly isOrder: boolean } | null>([[to, null]])
     for (const access of later.keys()) {
@@ -148,7 +175,12 @@ export class CausalPast {
 }
 
 /** The last write among `indexes` below `limit`, other than `self`. */
-function lastBelow(indexes: readonly number[], limit: number, accesses: readonly Access[], self: Access): Access | undefined {
+function lastBelow(
+  indexes: readonly number[],
+  limit: number,
+  accesses: readonly Access[],
+  self: Access,
+): Access | undefined {
   let low = 0
   let high = indexes.length
   while (low < high) {

@@ -1,4 +1,7 @@
-/** Eventual convergence: once nobody writes any more, all processes come to read the same value of each key, and one that was written. */
+/**
+ * Eventual convergence: once nobody writes any more, all processes come to read the same value of each key, and one
+ * that was written.
+ */
 import type { History } from '../history'
 import { described } from '../linearizability/words'
 import { inventedRead } from './causal'
@@ -9,7 +12,8 @@ const CHECK = 'eventual-convergence'
 /** Judges the last read of each process among those that began after the last write of the key had ended. */
 export function checkConvergence(history: History): ConsistencyReport {
   const accesses = accessesOf(history)
-  if (accesses === null) return unclear(CHECK, 'The history has operations that are neither reads nor writes of whole values.')
+  if (accesses === null)
+    return unclear(CHECK, 'The history has operations that are neither reads nor writes of whole values.')
   const invented = inventedRead(accesses, new Writers(accesses), CHECK)
   if (invented !== null) return invented
   const keys = new Map<string, Access[]>()
@@ -23,13 +27,26 @@ export function checkConvergence(history: History): ConsistencyReport {
     const writes = all.filter(({ written }) => written !== undefined)
     if (writes.length === 0) continue
     const pending = writes.find(({ operation }) => operation.outcome === 'unknown')
-    const lastEnd = writes.reduce((latest, { operation: { outcome, invoked, completed } }) => Math.max(latest, outcome === 'unknown' ? invoked : completed), -1)
-    const last = new Map(all.filter(({ read, operation }) => read !== undefined && operation.invoked > lastEnd).map((access) => [access.operation.process, access]))
+    const lastEnd = writes.reduce(
+      (latest, { operation: { outcome, invoked, completed } }) =>
+        Math.max(latest, outcome === 'unknown' ? invoked : completed),
+      -1,
+    )
+    const last = new Map(
+      all
+        .filter(({ read, operation }) => read !== undefined && operation.invoked > lastEnd)
+        .map((access) => [access.operation.process, access]),
+    )
     const [first, ...others] = last.values()
     const other = others.find(({ read }) => read !== first?.read)
-    if (first === undefined || others.length === 0) doubt ??= `Key ${key} was not read by two processes after the last write of it.`
+    if (first === undefined || others.length === 0)
+      doubt ??= `Key ${key} was not read by two processes after the last write of it.`
     else if (other !== undefined && pending === undefined) {
-      return violated(CHECK, `After the last write of key ${key}, ${described(first.operation)} and ${described(other.operation)}.`, [first.operation, other.operation])
+      return violated(
+        CHECK,
+        `After the last write of key ${key}, ${described(first.operation)} and ${described(other.operation)}.`,
+        [first.operation, other.operation],
+      )
     } else if (other !== undefined && pending !== undefined) {
       doubt ??= `Key ${key} was read differently after the last write, but ${described(pending.operation)} may have taken effect in between.`
     }

@@ -5,10 +5,13 @@ import { accessesOf } from './report'
 const OPERATIONS_MAX = 80
 
 /**
- * Leaves out what can be left out: a read at any time, a write together with every read of its value. Both keep a history that some
- * order explains explainable. Empty where the history is long or has other operations.
+ * Leaves out what can be left out: a read at any time, a write together with every read of its value. Both keep a
+ * history that some order explains explainable. Empty where the history is long or has other operations.
  */
-export function evidenceOf(operations: readonly Operation[], isViolated: (part: readonly Operation[]) => boolean): readonly Operation[] {
+export function evidenceOf(
+  operations: readonly Operation[],
+  isViolated: (part: readonly Operation[]) => boolean,
+): readonly Operation[] {
   const all = accessesOf({ operations })
   if (all === null || all.length > OPERATIONS_MAX) return []
   let kept = all

@@ -4,7 +4,14 @@ import { canonical, isList, type Value } from '../values'
 
 /** From the strongest to the weakest; the session guarantees follow from causal consistency, and none from another. */
 export const CONSISTENCY_CHECKS = [
-  'sequential', 'causal-convergence', 'causal', 'read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads', 'eventual-convergence',
+  'sequential',
+  'causal-convergence',
+  'causal',
+  'read-your-writes',
+  'monotonic-reads',
+  'monotonic-writes',
+  'writes-follow-reads',
+  'eventual-convergence',
 ] as const
 export type WeakerName = (typeof CONSISTENCY_CHECKS)[number]
 export type ConsistencyName = WeakerName | 'linearizable' | 'constant-sum'
@@ -18,10 +25,28 @@ export interface ConsistencyReport {
   readonly evidence: readonly Operation[]
 }
 
-export const fine = (check: ConsistencyName): ConsistencyReport => ({ check, verdict: 'ok', sentence: null, evidence: [] })
-export const unclear = (check: ConsistencyName, sentence: string): ConsistencyReport => ({ check, verdict: 'inconclusive', sentence, evidence: [] })
-export const violated = (check: ConsistencyName, sentence: string, evidence: readonly Operation[]): ConsistencyReport =>
-  ({ check, verdict: 'violated', sentence, evidence: [...new Set(evidence)].sort((a, b) => a.index - b.index) })
+export const fine = (check: ConsistencyName): ConsistencyReport => ({
+  check,
+  verdict: 'ok',
+  sentence: null,
+  evidence: [],
+})
+export const unclear = (check: ConsistencyName, sentence: string): ConsistencyReport => ({
+  check,
+  verdict: 'inconclusive',
+  sentence,
+  evidence: [],
+})
+export const violated = (
+  check: ConsistencyName,
+  sentence: string,
+  evidence: readonly Operation[],
+): ConsistencyReport => ({
+  check,
+  verdict: 'violated',
+  sentence,
+  evidence: [...new Set(evidence)].sort((a, b) => a.index - b.index),
+})
 
 /** An operation on one key, as the checks see it; a cas both reads and writes. */
 export interface Access {
@@ -47,8 +72,14 @@ export function accessesOf({ operations }: History): readonly Access[] | null {
     const about = { operation, key: canonical(operation.key), read: undefined, written: undefined }
     if (READS.includes(f)) {
       if (outcome === 'ok') accesses.push({ ...about, read: text(output) })
-    } else if (WRITES.includes(f)) accesses.push({ ...about, written: text(input === null && outcome === 'ok' ? output : input) })
-    else if (f === 'cas' && isList(input)) accesses.push({ ...about, read: outcome === 'ok' ? text(input[0] ?? null) : undefined, written: text(input[1] ?? null) })
+    } else if (WRITES.includes(f))
+      accesses.push({ ...about, written: text(input === null && outcome === 'ok' ? output : input) })
+    else if (f === 'cas' && isList(input))
+      accesses.push({
+        ...about,
+        read: outcome === 'ok' ? text(input[0] ?? null) : undefined,
+        written: text(input[1] ?? null),
+      })
     else return null
   }
   return accesses
@@ -70,7 +101,7 @@ export class Writers {
 
   /** Of the value that the access read; none where it read the initial value and nobody wrote that. */
   of({ key, read }: Access): readonly Access[] {
-    return read === undefined ? [] : this.#all.get(`${key} ${read}`) ?? []
+    return read === undefined ? [] : (this.#all.get(`${key} ${read}`) ?? [])
   }
 
   /** Who wrote what the access read; undefined if that is the initial value, or nobody or several wrote it. */
@@ -81,7 +112,8 @@ export class Writers {
 
   /** A value that two operations wrote, or that was there before any. */
   get ambiguous(): Access | undefined {
-    for (const writers of this.#all.values()) if (writers.length > 1 || writers[0]?.written === INITIAL) return writers[0]
+    for (const writers of this.#all.values())
+      if (writers.length > 1 || writers[0]?.written === INITIAL) return writers[0]
     return undefined
   }
 }

@@ -1,7 +1,8 @@
 /**
- * Sequential consistency (Lamport 1979): one order of all operations, of every key at once, that keeps the order of each process and
- * explains every answer; real time does not count. Deciding it is NP-complete even where linearizability is easy, so two quick
- * answers come first: what is linearizable is sequential, and what is not causal is not.
+ * Sequential consistency (Lamport 1979): one order of all operations, of every key at once, that keeps the order of
+ * each process and explains every answer; real time does not count. Deciding it is NP-complete even where
+ * linearizability is easy, so two quick answers come first: what is linearizable is sequential, and what is not causal
+ * is not.
  */
 import { Tuples } from '../../base'
 import type { History, Operation } from '../history'
@@ -45,10 +46,15 @@ function shapeOf(history: History, model: ModelName): Shape {
     const lane = lanes.get(operation.process) ?? []
     lanes.set(operation.process, lane)
     if (operation.outcome === 'ok') lane.push(what)
-    else if (machines[what.object]?.useless[what.at] === 0) loose.push({ what, process: operation.process, after: lane.length })
+    else if (machines[what.object]?.useless[what.at] === 0)
+      loose.push({ what, process: operation.process, after: lane.length })
   }
   const numbers = new Map([...lanes.keys()].map((process, i) => [process, i]))
-  return { machines, lanes: [...lanes.values()], loose: loose.map(({ what, process, after }) => ({ what, lane: numbers.get(process) ?? 0, after })) }
+  return {
+    machines,
+    lanes: [...lanes.values()],
+    loose: loose.map(({ what, process, after }) => ({ what, lane: numbers.get(process) ?? 0, after })),
+  }
 }
 
 /** One way to go on: the next operation of a lane, or a loose one. */
@@ -80,7 +86,10 @@ class SequentialSearch {
     this.#positions = new Int32Array(shape.lanes.length)
     this.#states = Int32Array.from(shape.machines, ({ initial }) => initial)
     this.#left = shape.lanes.reduce((sum, lane) => sum + lane.length, 0)
-    this.#looseSets = new UnknownSets(shape.loose.map((_, i) => i), Int32Array.from(shape.loose.keys()))
+    this.#looseSets = new UnknownSets(
+      shape.loose.map((_, i) => i),
+      Int32Array.from(shape.loose.keys()),
+    )
     this.#row = new Int32Array(shape.lanes.length + shape.machines.length + 1)
     this.#memo = new Tuples(this.#row.length)
   }
@@ -99,7 +108,15 @@ class SequentialSearch {
   }
 
   #place({ object }: Placeable, next: number, lane: number, loose: number, forced: boolean): void {
-    this.#choices.push({ lane, loose, forced, object, state: this.#states[object] as number, looseSet: this.#looseSet, cursor: 0 })
+    this.#choices.push({
+      lane,
+      loose,
+      forced,
+      object,
+      state: this.#states[object] as number,
+      looseSet: this.#looseSet,
+      cursor: 0,
+    })
     this.#states[object] = next
     if (lane < 0) this.#looseSet = this.#looseSets.with(this.#looseSet, loose)
     else {
@@ -124,7 +141,11 @@ class SequentialSearch {
     for (let again = true; again;) {
       again = false
       for (const [i, lane] of this.#shape.lanes.entries()) {
-        for (let next = lane[this.#positions[i] as number]; next !== undefined; next = lane[this.#positions[i] as number]) {
+        for (
+          let next = lane[this.#positions[i] as number];
+          next !== undefined;
+          next = lane[this.#positions[i] as number]
+        ) {
           const machine = this.#shape.machines[next.object] as Machine
           if (machine.pure[next.at] === 0 || this.#step(next) !== this.#states[next.object]) break
           this.#place(next, this.#states[next.object] as number, i, -1, true)
@@ -136,19 +157,24 @@ class SequentialSearch {
 
   /** Tries what may come next, the earliest begun first, from place `cursor` of that order; -1 where nothing fits. */
   advance(cursor: number): boolean {
-    const open = this.#shape.lanes.flatMap((lane, i) => {
-      const next = lane[this.#positions[i] as number]
-      return next === undefined ? [] : [{ next, lane: i, loose: -1 }]
-    }).sort((a, b) => a.next.operation.invoked - b.next.operation.invoked)
+    const open = this.#shape.lanes
+      .flatMap((lane, i) => {
+        const next = lane[this.#positions[i] as number]
+        return next === undefined ? [] : [{ next, lane: i, loose: -1 }]
+      })
+      .sort((a, b) => a.next.operation.invoked - b.next.operation.invoked)
     const loose = this.#shape.loose.flatMap(({ what, lane, after }, i) =>
-      ((this.#positions[lane] as number) >= after && !this.#looseSets.has(this.#looseSet, i) ? [{ next: what, lane: -1, loose: i }] : []))
+      (this.#positions[lane] as number) >= after && !this.#looseSets.has(this.#looseSet, i)
+        ? [{ next: what, lane: -1, loose: i }]
+        : [],
+    )
     const all = [...open, ...loose]
     for (let i = cursor; i < all.length; i++) {
       const { next, lane, loose: looseNumber } = all[i] as (typeof all)[number]
       const state = this.#step(next)
       if (state < 0 || (lane < 0 && state === this.#states[next.object])) continue
-      this.#place(next, state, lane, looseNumber, false);
-      (this.#choices.at(-1) as Choice).cursor = i + 1
+      this.#place(next, state, lane, looseNumber, false)
+      ;(this.#choices.at(-1) as Choice).cursor = i + 1
       if (this.#isNew()) return true
       this.#undo()
     }
@@ -180,13 +206,18 @@ export function* sequentialCheck(history: History, model: ModelName): Generator<
   if (turn.value.verdict === 'linearizable') return fine(CHECK)
   if (model === 'register' || model === 'kv') {
     const causal = checkCausal(history, 'causal')
-    if (causal.verdict === 'violated') return violated(CHECK, `It is not even causal. ${causal.sentence ?? ''}`, causal.evidence)
+    if (causal.verdict === 'violated')
+      return violated(CHECK, `It is not even causal. ${causal.sentence ?? ''}`, causal.evidence)
   }
   const explained = yield* searchOrder(history, model)
   if (explained === null) return unclear(CHECK, 'The memory that the search may use ran out.')
   if (explained) return fine(CHECK)
   const evidence = evidenceOf(history.operations, (operations) => isExplained({ operations }, model) === false)
-  return violated(CHECK, 'No order of the operations that keeps the order of each process explains all answers.', evidence)
+  return violated(
+    CHECK,
+    'No order of the operations that keeps the order of each process explains all answers.',
+    evidence,
+  )
 }
 
 /** Steps for each part that is tried on the way to the evidence. */

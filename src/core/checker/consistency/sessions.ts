@@ -1,13 +1,24 @@
 /**
- * The session guarantees of Terry et al., "Session Guarantees for Weakly Consistent Replicated Data" (PDIS 1994), as far as a history
- * of reads and writes shows them. A session is a process. A version is older than another only if it is causally before it: real time
- * says nothing, since two writes that do not know of each other may take effect in either order. So a causally consistent history
- * violates none of them. Where the writer of a value cannot be told, the reading is taken that excuses.
+ * The session guarantees of Terry et al., "Session Guarantees for Weakly Consistent Replicated Data" (PDIS 1994), as
+ * far as a history of reads and writes shows them. A session is a process. A version is older than another only if it
+ * is causally before it: real time says nothing, since two writes that do not know of each other may take effect in
+ * either order. So a causally consistent history violates none of them. Where the writer of a value cannot be told, the
+ * reading is taken that excuses.
  */
 import type { History } from '../history'
 import { described } from '../linearizability/words'
 import { causalPastOf, happened, TOO_LARGE, type CausalPast } from './causal-past'
-import { accessesOf, fine, INITIAL, unclear, violated, Writers, type Access, type ConsistencyName, type ConsistencyReport } from './report'
+import {
+  accessesOf,
+  fine,
+  INITIAL,
+  unclear,
+  violated,
+  Writers,
+  type Access,
+  type ConsistencyName,
+  type ConsistencyReport,
+} from './report'
 
 export type SessionGuarantee = 'read-your-writes' | 'monotonic-reads' | 'monotonic-writes' | 'writes-follow-reads'
 
@@ -35,19 +46,26 @@ function versionOf(sessions: Sessions, access: Access): Access | null | undefine
 
 export function checkSession(history: History, check: SessionGuarantee): ConsistencyReport {
   const accesses = accessesOf(history)
-  if (accesses === null) return unclear(check, 'The history has operations that are neither reads nor writes of whole values.')
+  if (accesses === null)
+    return unclear(check, 'The history has operations that are neither reads nor writes of whole values.')
   const writers = new Writers(accesses)
   const sessions: Sessions = { accesses, writers, hazy: false }
-  if (check === 'monotonic-writes' || check === 'writes-follow-reads') return reorderedWrites(sessions, check) ?? unlessHazy(sessions, check)
+  if (check === 'monotonic-writes' || check === 'writes-follow-reads')
+    return reorderedWrites(sessions, check) ?? unlessHazy(sessions, check)
   const past = causalPastOf(happened(accesses, writers), writers)
   if (past === null) return unclear(check, TOO_LARGE)
   const found = staleRead(sessions, past, check)
   if (found !== null) return found
-  return past.cycle === null ? unlessHazy(sessions, check) : unclear(check, `${described(past.cycle.operation)}: it is in its own causal past, so what is older cannot be told.`)
+  return past.cycle === null
+    ? unlessHazy(sessions, check)
+    : unclear(
+        check,
+        `${described(past.cycle.operation)}: it is in its own causal past, so what is older cannot be told.`,
+      )
 }
 
 const unlessHazy = ({ hazy }: Sessions, check: ConsistencyName): ConsistencyReport =>
-  (hazy ? unclear(check, 'Nothing speaks against it, but some values that were read have several writers.') : fine(check))
+  hazy ? unclear(check, 'Nothing speaks against it, but some values that were read have several writers.') : fine(check)
 
 /** A read of something older than what the session wrote (read-your-writes) or read (monotonic-reads) before. */
 function staleRead(sessions: Sessions, past: CausalPast, check: ConsistencyName): ConsistencyReport | null {
@@ -59,26 +77,40 @@ function staleRead(sessions: Sessions, past: CausalPast, check: ConsistencyName)
     const place = `${String(operation.process)} ${key}`
     const before = known.get(place) ?? []
     const version = read === undefined ? undefined : versionOf(sessions, access)
-    const newer = version === undefined ? undefined : before.find((each) => version === null || past.isBefore(version, each.version))
+    const newer =
+      version === undefined
+        ? undefined
+        : before.find((each) => version === null || past.isBefore(version, each.version))
     if (newer !== undefined) {
       const what = check === 'monotonic-reads' ? `had read` : `had written`
-      return violated(check, `${described(operation)}, although the same process ${what} something newer: ${described(newer.by.operation)}.`,
-        [access, newer.by, ...(version ? past.chain(version, newer.version) : [newer.version])].map((each) => each.operation))
+      return violated(
+        check,
+        `${described(operation)}, although the same process ${what} something newer: ${described(newer.by.operation)}.`,
+        [access, newer.by, ...(version ? past.chain(version, newer.version) : [newer.version])].map(
+          (each) => each.operation,
+        ),
+      )
     }
     const learnt = check === 'monotonic-reads' ? version : written === undefined ? undefined : access
-    if (learnt) known.set(place, [...before.filter((each) => each.version !== learnt && !past.isBefore(each.version, learnt)), { version: learnt, by: access }])
+    if (learnt)
+      known.set(place, [
+        ...before.filter((each) => each.version !== learnt && !past.isBefore(each.version, learnt)),
+        { version: learnt, by: access },
+      ])
   }
   return null
 }
 
 /** Operations of one process end in the order in which they begin, but for those that never do. */
-const byCompletion = (accesses: readonly Access[]): Access[] => accesses.filter(({ operation }) => operation.outcome === 'ok')
-  .sort((a, b) => a.operation.completed - b.operation.completed)
+const byCompletion = (accesses: readonly Access[]): Access[] =>
+  accesses
+    .filter(({ operation }) => operation.outcome === 'ok')
+    .sort((a, b) => a.operation.completed - b.operation.completed)
 
 /**
- * A process that sees a write must also see what its writer had written (monotonic-writes) or read (writes-follow-reads) of the same
- * key before: a later read of that key by the same process that answers with the earlier version convicts. Orders between keys are
- * the matter of causal.ts.
+ * A process that sees a write must also see what its writer had written (monotonic-writes) or read
+ * (writes-follow-reads) of the same key before: a later read of that key by the same process that answers with the
+ * earlier version convicts. Orders between keys are the matter of causal.ts.
  */
 function reorderedWrites(sessions: Sessions, check: ConsistencyName): ConsistencyReport | null {
   const predecessors = predecessorsOf(sessions, check)
@@ -93,8 +125,11 @@ function reorderedWrites(sessions: Sessions, check: ConsistencyName): Consistenc
     for (const { version: write, by } of before) {
       const earlier = predecessors.get(write)
       if (by.operation.completed >= operation.invoked || earlier?.has(version) !== true) continue
-      return violated(check, `${described(operation)} after ${described(by.operation)}, but ${described(version.operation)} comes before ${described(write.operation)}.`,
-        [operation, by.operation, write.operation, version.operation])
+      return violated(
+        check,
+        `${described(operation)} after ${described(by.operation)}, but ${described(version.operation)} comes before ${described(write.operation)}.`,
+        [operation, by.operation, write.operation, version.operation],
+      )
     }
     if (predecessors.has(version)) seen.set(place, [...before.slice(-SEEN_MAX), { version, by: access }])
   }

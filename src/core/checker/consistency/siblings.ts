@@ -1,13 +1,19 @@
 /**
- * Keys that keep siblings: a read answers a list of values, and a write says `{value, replaces: [values]}`. Every acknowledged value is shown in the end, or was
- * replaced by a writer that had seen it. Before the end, a read owes the values that its level promises.
+ * Keys that keep siblings: a read answers a list of values, and a write says `{value, replaces: [values]}`. Every
+ * acknowledged value is shown in the end, or was replaced by a writer that had seen it. Before the end, a read owes the
+ * values that its level promises.
  */
 import type { History, Operation, ProcessId } from '../history'
 import { described } from '../linearizability/words'
 import { canonical, fieldOf, isList, type Value } from '../values'
 import { fine, unclear, violated, type ConsistencyName, type ConsistencyReport } from './report'
 
-export const SIBLING_CHECKS = ['linearizable', 'causal-convergence', 'read-your-writes', 'eventual-convergence'] as const satisfies readonly ConsistencyName[]
+export const SIBLING_CHECKS = [
+  'linearizable',
+  'causal-convergence',
+  'read-your-writes',
+  'eventual-convergence',
+] as const satisfies readonly ConsistencyName[]
 export type SiblingCheck = (typeof SIBLING_CHECKS)[number]
 
 /** How many of a process's latest writes to a key each of its reads is checked against. */
@@ -37,16 +43,22 @@ interface Key {
 type Finding = readonly [sentence: string, evidence: readonly Operation[]]
 
 const isRead = ({ f }: Operation): boolean => f === 'get' || f === 'read'
-const listOf = (value: Value | undefined): readonly Value[] => (value === undefined || value === null ? [] : isList(value) ? value : [value])
+const listOf = (value: Value | undefined): readonly Value[] =>
+  value === undefined || value === null ? [] : isList(value) ? value : [value]
 
 export const hasSiblings = ({ operations }: History): boolean =>
-  operations.some((each) => !isRead(each)) && operations.every((each) => isRead(each) || (fieldOf(each.input, 'value') !== undefined && isList(fieldOf(each.input, 'replaces') ?? null)))
+  operations.some((each) => !isRead(each)) &&
+  operations.every(
+    (each) =>
+      isRead(each) || (fieldOf(each.input, 'value') !== undefined && isList(fieldOf(each.input, 'replaces') ?? null)),
+  )
 
 /** What `shown` has replaced, directly or not, back to the oldest of `sought`. */
 function replacedBy(shown: readonly Write[], sought: readonly Write[]): ReadonlySet<Write> {
   const oldest = sought.reduce((least, { operation }) => Math.min(least, operation.invoked), Infinity)
   const found = new Set(shown.flatMap(({ replaces }) => replaces))
-  for (const { operation, replaces } of found) if (operation.invoked > oldest) for (const each of replaces) found.add(each)
+  for (const { operation, replaces } of found)
+    if (operation.invoked > oldest) for (const each of replaces) found.add(each)
   return found
 }
 
@@ -87,7 +99,11 @@ class Siblings {
     const { input, outcome, process, invoked, completed } = operation
     const value = canonical(fieldOf(input, 'value') ?? null)
     if (key.writes.has(value)) return false
-    const write = { operation, past: past.set(process, invoked), replaces: listOf(fieldOf(input, 'replaces')).flatMap((each) => key.writes.get(canonical(each)) ?? []) }
+    const write = {
+      operation,
+      past: past.set(process, invoked),
+      replaces: listOf(fieldOf(input, 'replaces')).flatMap((each) => key.writes.get(canonical(each)) ?? []),
+    }
     key.writes.set(value, write)
     key.quietFrom = Math.max(key.quietFrom, outcome === 'ok' ? completed : invoked)
     if (outcome !== 'ok') return true
@@ -103,12 +119,19 @@ class Siblings {
     if (shown.length < values.length) return [`${described(read)}: nobody wrote that.`, [read]]
     const replaced = replacedBy(shown, shown)
     const stale = shown.find((each) => replaced.has(each))
-    if (stale) return [`${described(read)}: one of these values had replaced that of ${described(stale.operation)}.`, [read, ...shown.map(({ operation }) => operation)]]
-    for (const write of shown) for (const [process, at] of write.past) past.set(process, Math.max(at, past.get(process) ?? at))
+    if (stale)
+      return [
+        `${described(read)}: one of these values had replaced that of ${described(stale.operation)}.`,
+        [read, ...shown.map(({ operation }) => operation)],
+      ]
+    for (const write of shown)
+      for (const [process, at] of write.past) past.set(process, Math.max(at, past.get(process) ?? at))
     const { last } = reader
     const absent = missing(shown, this.#owed(key, reader, read, past))
     reader.last = { read, shown }
-    return absent === undefined ? null : lost(read, shown, absent, last?.shown.includes(absent) === true ? [last.read] : [])
+    return absent === undefined
+      ? null
+      : lost(read, shown, absent, last?.shown.includes(absent) === true ? [last.read] : [])
   }
 
   /** At the two stronger levels, the last read stands for all that was owed before it. */
@@ -120,7 +143,7 @@ class Siblings {
     const open = [...reader.pending, ...acknowledged.slice(reader.next)]
     reader.next = acknowledged.length
     reader.pending = open.filter((each) => !isOwed(each))
-    return [...reader.last?.shown ?? [], ...open.filter(isOwed)]
+    return [...(reader.last?.shown ?? []), ...open.filter(isOwed)]
   }
 }
 
@@ -129,14 +152,18 @@ export function checkSiblings({ operations }: History, check: SiblingCheck): Con
   const siblings = new Siblings(check)
   // A value can be shown once its write has begun, and is known to a reader once the read has ended.
   const momentOf = (operation: Operation): number => (isRead(operation) ? operation.completed : operation.invoked)
-  for (const operation of operations.filter((each) => (isRead(each) ? each.outcome === 'ok' : each.outcome !== 'fail')).sort((a, b) => momentOf(a) - momentOf(b))) {
+  for (const operation of operations
+    .filter((each) => (isRead(each) ? each.outcome === 'ok' : each.outcome !== 'fail'))
+    .sort((a, b) => momentOf(a) - momentOf(b))) {
     const found = isRead(operation) ? siblings.read(operation) : siblings.write(operation)
     if (found === false) return unclear(check, `${described(operation)}: that value was written more than once.`)
     if (found !== null && found !== true) return violated(check, ...found)
   }
   let doubt: string | null = null
   for (const [name, { acknowledged, readers, quietFrom }] of siblings.keys) {
-    const finals = [...readers.values()].flatMap(({ last }) => (last !== null && last.read.invoked > quietFrom ? [last] : []))
+    const finals = [...readers.values()].flatMap(({ last }) =>
+      last !== null && last.read.invoked > quietFrom ? [last] : [],
+    )
     if (finals.length === 0 && acknowledged.length > 0) doubt ??= `Key ${name} was not read after the last write of it.`
     for (const { read, shown } of finals) {
       const absent = missing(shown, acknowledged)

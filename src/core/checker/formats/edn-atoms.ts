@@ -1,5 +1,12 @@
 /** Numbers and characters of EDN. */
-const CHARACTERS: Readonly<Record<string, string>> = { newline: '\n', return: '\r', space: ' ', tab: '\t', formfeed: '\f', backspace: '\b' }
+const CHARACTERS: Readonly<Record<string, string>> = {
+  newline: '\n',
+  return: '\r',
+  space: ' ',
+  tab: '\t',
+  formfeed: '\f',
+  backspace: '\b',
+}
 
 /** By what follows the backslash; null where it is no character. */
 export function characterNamed(name: string): string | null {

@@ -8,10 +8,12 @@ export function asValue(edn: Edn): Value {
   if (edn instanceof EdnTagged) return asValue(edn.value)
   if (edn instanceof EdnSet) return edn.items.map(asValue).sort((a, b) => (canonical(a) < canonical(b) ? -1 : 1))
   if (edn instanceof EdnMap) {
-    return Object.fromEntries(edn.entries.map(([key, value]) => {
-      const name = asValue(key)
-      return [typeof name === 'string' ? name : canonical(name), asValue(value)]
-    }))
+    return Object.fromEntries(
+      edn.entries.map(([key, value]) => {
+        const name = asValue(key)
+        return [typeof name === 'string' ? name : canonical(name), asValue(value)]
+      }),
+    )
   }
   return edn.map(asValue)
 }

@@ -1,4 +1,7 @@
-/** A total reader of EDN (github.com/edn-format/edn) with what Clojure prints beyond it: records, namespaced maps, metadata, ##Inf. */
+/**
+ * A total reader of EDN (github.com/edn-format/edn) with what Clojure prints beyond it: records, namespaced maps,
+ * metadata, ##Inf.
+ */
 import { fail, ok, type Result } from '../../base'
 import { VALUE_DEPTH_MAX } from '../values'
 import { characterNamed, numberOf } from './edn-atoms'
@@ -79,7 +82,10 @@ class EdnReader {
   }
 
   #refuse(expected: string): never {
-    const found = this.#at >= this.#text.length ? 'the end of the file' : JSON.stringify(this.#text.slice(this.#at, this.#at + 12).split('\n')[0])
+    const found =
+      this.#at >= this.#text.length
+        ? 'the end of the file'
+        : JSON.stringify(this.#text.slice(this.#at, this.#at + 12).split('\n')[0])
     throw new Unreadable(`Line ${String(this.#line)}: expected ${expected}, found ${found}.`)
   }
 
@@ -105,14 +111,25 @@ class EdnReader {
 
   #formOf(char: string): Edn | typeof NOTHING {
     switch (char) {
-      case '(': case '[': return this.#sequence(char)
-      case '{': return this.#map(this.#line)
-      case '"': return this.#string()
-      case '\\': return this.#character()
-      case '#': return this.#dispatch()
-      case '^': return this.#ignored(1)
-      case ')': case ']': case '}': return this.#refuse('a value')
-      default: return this.#atom()
+      case '(':
+      case '[':
+        return this.#sequence(char)
+      case '{':
+        return this.#map(this.#line)
+      case '"':
+        return this.#string()
+      case '\\':
+        return this.#character()
+      case '#':
+        return this.#dispatch()
+      case '^':
+        return this.#ignored(1)
+      case ')':
+      case ']':
+      case '}':
+        return this.#refuse('a value')
+      default:
+        return this.#atom()
     }
   }
 
@@ -150,7 +167,10 @@ class EdnReader {
   #map(line: number): EdnMap {
     const items = this.#sequence('{')
     if (items.length % 2 === 1) this.#refuse(`a value for each key of the map that begins on line ${String(line)}`)
-    return new EdnMap(Array.from({ length: items.length / 2 }, (_, i) => [items[i * 2] as Edn, items[i * 2 + 1] as Edn] as const), line)
+    return new EdnMap(
+      Array.from({ length: items.length / 2 }, (_, i) => [items[i * 2] as Edn, items[i * 2 + 1] as Edn] as const),
+      line,
+    )
   }
 
   #string(): string {
@@ -221,7 +241,8 @@ class EdnReader {
   #atomOf(token: string): Edn {
     if (token === 'nil') return null
     if (token === 'true' || token === 'false') return token === 'true'
-    if (token.startsWith(':')) return token.length > 1 ? new EdnWord('keyword', token.slice(1)) : this.#refuse('a keyword')
+    if (token.startsWith(':'))
+      return token.length > 1 ? new EdnWord('keyword', token.slice(1)) : this.#refuse('a keyword')
     if (/^[+-]?\d/.test(token)) return numberOf(token) ?? this.#refuse('a number')
     return new EdnWord('symbol', token)
   }

@@ -1,7 +1,7 @@
 /**
- * Reads a history file: events in the order of real time, as NDJSON or as Jepsen's EDN, told apart by how the text begins.
- * Operations of the nemesis are left out. Where every value is a pair [key value], as Jepsen's independent tests write them, and at
- * least one is [key nil] or a cas of [key [from to]], the pairs are taken apart.
+ * Reads a history file: events in the order of real time, as NDJSON or as Jepsen's EDN, told apart by how the text
+ * begins. Operations of the nemesis are left out. Where every value is a pair [key value], as Jepsen's independent
+ * tests write them, and at least one is [key nil] or a cas of [key [from to]], the pairs are taken apart.
  */
 import { fail, ok, type Result } from '../../base'
 import { pairEvents, type EventType, type History, type HistoryEvent } from '../history'
@@ -22,9 +22,11 @@ interface Raw {
 
 const complaint = (line: number, expected: string, found?: Value): string =>
   `Line ${String(line)}: expected ${expected}${found === undefined ? '' : `, found ${shown(found)}`}.`
-const wrong = (line: number, expected: string, found?: Value): Read<never> => fail('bad-history', complaint(line, expected, found))
+const wrong = (line: number, expected: string, found?: Value): Read<never> =>
+  fail('bad-history', complaint(line, expected, found))
 
-const HINT = 'Each event is {"process": 3, "type": "invoke"|"ok"|"fail"|"info", "f": "read", "key": "x", "value": 1}, or the same as a map of EDN.'
+const HINT =
+  'Each event is {"process": 3, "type": "invoke"|"ok"|"fail"|"info", "f": "read", "key": "x", "value": 1}, or the same as a map of EDN.'
 
 export type HistoryFormat = 'ndjson' | 'edn'
 
@@ -39,7 +41,8 @@ function jsonRaws(text: string): Read<Raw[]> {
   const raws: Raw[] = []
   const add = (value: Value, line: number): Read<undefined> => {
     if (isTooDeep(value)) return wrong(line, `values nested at most ${String(VALUE_DEPTH_MAX)} deep`)
-    if (value === null || typeof value !== 'object' || isList(value)) return wrong(line, 'an event as a JSON object', value)
+    if (value === null || typeof value !== 'object' || isList(value))
+      return wrong(line, 'an event as a JSON object', value)
     const event = value as Readonly<Record<string, Value>>
     raws.push({ line, field: (name) => (Object.hasOwn(event, name) ? event[name] : undefined) })
     return ok()
@@ -48,7 +51,11 @@ function jsonRaws(text: string): Read<Raw[]> {
   if (whole !== undefined && isList(whole)) {
     for (const [i, each] of whole.entries()) {
       const added = add(each, i + 1)
-      if (!added.ok) return fail('bad-history', `Element ${String(i + 1)} of the list: ${added.error.message.replace(/^Line \d+: /, '')}`)
+      if (!added.ok)
+        return fail(
+          'bad-history',
+          `Element ${String(i + 1)} of the list: ${added.error.message.replace(/^Line \d+: /, '')}`,
+        )
     }
     return ok(raws)
   }
@@ -71,13 +78,17 @@ function ednRaws(text: string): Read<Raw[]> {
   const add = (form: Edn, depth: number): Read<undefined> => {
     if (form instanceof EdnTagged) return add(form.value, depth)
     if (form instanceof EdnMap) {
-      raws.push({ line: form.line, field: (name) => {
-        const found = form.get(name)
-        return found === undefined ? undefined : asValue(found)
-      } })
+      raws.push({
+        line: form.line,
+        field: (name) => {
+          const found = form.get(name)
+          return found === undefined ? undefined : asValue(found)
+        },
+      })
       return ok()
     }
-    if (!Array.isArray(form) || depth > 0) return fail('bad-history', `Event ${String(raws.length + 1)}: expected a map, found ${shown(asValue(form))}.`)
+    if (!Array.isArray(form) || depth > 0)
+      return fail('bad-history', `Event ${String(raws.length + 1)}: expected a map, found ${shown(asValue(form))}.`)
     for (const each of form as readonly Edn[]) {
       const added = add(each, depth + 1)
       if (!added.ok) return added
@@ -92,7 +103,8 @@ function ednRaws(text: string): Read<Raw[]> {
 }
 
 /** A keyword or a string as a bare word. */
-const bare = (value: Value | undefined): Value | undefined => (typeof value === 'string' ? value.replace(/^:/, '') : value)
+const bare = (value: Value | undefined): Value | undefined =>
+  typeof value === 'string' ? value.replace(/^:/, '') : value
 
 /** Elle's own histories do not name what is always a transaction. */
 const isTransaction = (value: Value | undefined): boolean => value !== undefined && isList(value) && value.every(isList)
@@ -106,13 +118,20 @@ function eventOf({ line, field }: Raw): Read<HistoryEvent | null> {
     return wrong(line, '"process" to be a whole number or a name', process ?? null)
   }
   const type = bare(field('type'))
-  if (typeof type !== 'string' || !TYPES.includes(type)) return wrong(line, '"type" to be invoke, ok, fail or info', type ?? null)
+  if (typeof type !== 'string' || !TYPES.includes(type))
+    return wrong(line, '"type" to be invoke, ok, fail or info', type ?? null)
   const value = field('value')
   const f = bare(field('f')) ?? (type === 'invoke' && isTransaction(value) ? 'txn' : null)
-  if (typeof f !== 'string' && !(f === null && type !== 'invoke')) return wrong(line, '"f" to be the name of an operation', f)
+  if (typeof f !== 'string' && !(f === null && type !== 'invoke'))
+    return wrong(line, '"f" to be the name of an operation', f)
   const time = field('time')
   return ok({
-    process, type: type as EventType, f, key: field('key') ?? null, value, line,
+    process,
+    type: type as EventType,
+    f,
+    key: field('key') ?? null,
+    value,
+    line,
     time: typeof time === 'number' ? time : typeof time === 'bigint' ? Number(time) : null,
   })
 }
@@ -120,9 +139,12 @@ function eventOf({ line, field }: Raw): Read<HistoryEvent | null> {
 /** Events of Jepsen's independent tests have [key value] for a value. */
 function withKeys(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   const invocations = events.filter(({ type }) => type === 'invoke')
-  const isPair = (value: Value | undefined): value is readonly [Value, Value] => value !== undefined && isList(value) && value.length === 2
-  const isTelling = ({ f, value }: HistoryEvent): boolean => isPair(value) && (f === 'cas' ? isPair(value[1]) : value[1] === null)
-  const fits = ({ f, key, value }: HistoryEvent): boolean => key === null && f !== 'txn' && isPair(value) && (f !== 'cas' || isPair(value[1]))
+  const isPair = (value: Value | undefined): value is readonly [Value, Value] =>
+    value !== undefined && isList(value) && value.length === 2
+  const isTelling = ({ f, value }: HistoryEvent): boolean =>
+    isPair(value) && (f === 'cas' ? isPair(value[1]) : value[1] === null)
+  const fits = ({ f, key, value }: HistoryEvent): boolean =>
+    key === null && f !== 'txn' && isPair(value) && (f !== 'cas' || isPair(value[1]))
   if (!invocations.some(isTelling) || !invocations.every(fits)) return events
   return events.map((event) => (isPair(event.value) ? { ...event, key: event.value[0], value: event.value[1] } : event))
 }
@@ -141,5 +163,9 @@ export function readHistory(text: string, format: HistoryFormat = formatOf(text)
   const keyed = withKeys(events)
   const paired = pairEvents(keyed)
   if (!('expected' in paired)) return ok(paired)
-  return fail('bad-history', complaint(keyed[paired.at]?.line ?? 0, paired.expected), 'A completion belongs to the last open invocation of its process.')
+  return fail(
+    'bad-history',
+    complaint(keyed[paired.at]?.line ?? 0, paired.expected),
+    'A completion belongs to the last open invocation of its process.',
+  )
 }

@@ -1,4 +1,6 @@
-/** For tests: sequential objects written a second time, plainly; a checker that tries every order; and random histories. */
+/**
+ * For tests: sequential objects written a second time, plainly; a checker that tries every order; and random histories.
+ */
 import type { Random } from '../../base'
 import { HistoryRecorder, type History, type Operation } from '../history'
 import type { ModelName } from '../models'
@@ -15,8 +17,12 @@ export interface AtomicObject {
 
 class PlainRegister implements AtomicObject {
   value: Value
-  constructor(value: Value) { this.value = value }
-  copy(): AtomicObject { return new PlainRegister(this.value) }
+  constructor(value: Value) {
+    this.value = value
+  }
+  copy(): AtomicObject {
+    return new PlainRegister(this.value)
+  }
   apply({ f, input }: { f: string; input: Value }): Value | typeof REFUSED {
     if (f === 'read' || f === 'get') return this.value
     if (f === 'cas') {
@@ -31,7 +37,9 @@ class PlainRegister implements AtomicObject {
 
 class PlainQueue implements AtomicObject {
   items: Value[] = []
-  copy(): AtomicObject { return Object.assign(new PlainQueue(), { items: this.items.slice() }) }
+  copy(): AtomicObject {
+    return Object.assign(new PlainQueue(), { items: this.items.slice() })
+  }
   apply({ f, input }: { f: string; input: Value }): Value {
     if (f === 'dequeue') return this.items.shift() ?? null
     this.items.push(input)
@@ -41,7 +49,9 @@ class PlainQueue implements AtomicObject {
 
 class PlainLock implements AtomicObject {
   holder: number | string | null = null
-  copy(): AtomicObject { return Object.assign(new PlainLock(), { holder: this.holder }) }
+  copy(): AtomicObject {
+    return Object.assign(new PlainLock(), { holder: this.holder })
+  }
   apply({ f, process }: { f: string; process: number | string }): Value | typeof REFUSED {
     if (f === 'acquire' ? this.holder !== null : this.holder !== process) return REFUSED
     this.holder = f === 'acquire' ? process : null
@@ -51,7 +61,9 @@ class PlainLock implements AtomicObject {
 
 class PlainCounter implements AtomicObject {
   sum = 0
-  copy(): AtomicObject { return Object.assign(new PlainCounter(), { sum: this.sum }) }
+  copy(): AtomicObject {
+    return Object.assign(new PlainCounter(), { sum: this.sum })
+  }
   apply({ f, input }: { f: string; input: Value }): Value {
     if (f === 'read') return this.sum
     this.sum += input as number
@@ -60,13 +72,19 @@ class PlainCounter implements AtomicObject {
 }
 
 export const PLAIN: Readonly<Record<ModelName, () => AtomicObject>> = {
-  register: () => new PlainRegister(null), kv: () => new PlainRegister(''), queue: () => new PlainQueue(), lock: () => new PlainLock(),
+  register: () => new PlainRegister(null),
+  kv: () => new PlainRegister(''),
+  queue: () => new PlainQueue(),
+  lock: () => new PlainLock(),
   counter: () => new PlainCounter(),
 }
 
 const ANSWERED = ['read', 'get', 'dequeue']
 
-/** Every order of one object's operations that real time allows, with and without each unknown one. Up to about eight operations. */
+/**
+ * Every order of one object's operations that real time allows, with and without each unknown one. Up to about eight
+ * operations.
+ */
 export function isLinearizableByForce(operations: readonly Operation[], object: AtomicObject): boolean {
   const rest = operations.filter(({ outcome }) => outcome !== 'fail')
   if (rest.every(({ outcome }) => outcome === 'unknown')) return true
@@ -76,8 +94,17 @@ export function isLinearizableByForce(operations: readonly Operation[], object: 
     const next = object.copy()
     const answer = next.apply(operation)
     if (answer === REFUSED) return false
-    const fits = operation.outcome === 'unknown' || !ANSWERED.includes(operation.f) || canonical(answer) === canonical(operation.output)
-    return fits && isLinearizableByForce(rest.filter((each) => each !== operation), next)
+    const fits =
+      operation.outcome === 'unknown' ||
+      !ANSWERED.includes(operation.f) ||
+      canonical(answer) === canonical(operation.output)
+    return (
+      fits &&
+      isLinearizableByForce(
+        rest.filter((each) => each !== operation),
+        next,
+      )
+    )
   })
 }
 
@@ -95,7 +122,10 @@ export interface RandomHistory {
 }
 
 const FUNCTIONS: Readonly<Record<ModelName, readonly string[]>> = {
-  register: ['read', 'read', 'write', 'cas'], kv: ['get', 'get', 'put', 'append', 'cas'], queue: ['enqueue', 'dequeue'], lock: ['acquire', 'release'],
+  register: ['read', 'read', 'write', 'cas'],
+  kv: ['get', 'get', 'put', 'append', 'cas'],
+  queue: ['enqueue', 'dequeue'],
+  lock: ['acquire', 'release'],
   counter: ['read', 'add'],
 }
 
@@ -116,22 +146,41 @@ export function randomHistory(random: Random, model: ModelName, shape: RandomHis
   let fresh = 0
   const value = (): Value => {
     const number = shape.values === 0 ? ++fresh : random.integer(0, shape.values)
-    return model === 'kv' ? String.fromCharCode(97 + number % 26) + (number >= 26 ? String(number) : '') : model === 'counter' ? number + 1 : number
+    return model === 'kv'
+      ? String.fromCharCode(97 + (number % 26)) + (number >= 26 ? String(number) : '')
+      : model === 'counter'
+        ? number + 1
+        : number
   }
-  const input = (f: string): Value => (f === 'cas' ? [value(), value()] : ANSWERED.includes(f) || model === 'lock' ? null : value())
-  const effect = (flight: Flight): void => { if (flight.answer === undefined) flight.answer = object.apply(flight.operation) }
+  const input = (f: string): Value =>
+    f === 'cas' ? [value(), value()] : ANSWERED.includes(f) || model === 'lock' ? null : value()
+  const effect = (flight: Flight): void => {
+    if (flight.answer === undefined) flight.answer = object.apply(flight.operation)
+  }
   let name = 0
   const names = Array.from({ length: shape.processes }, () => name++)
-  const lie = (f: string): Value => (model === 'lock' || !ANSWERED.includes(f) ? null : random.integer(0, 6) === 0 ? (model === 'kv' ? '' : null) : value())
+  const lie = (f: string): Value =>
+    model === 'lock' || !ANSWERED.includes(f)
+      ? null
+      : random.integer(0, 6) === 0
+        ? model === 'kv'
+          ? ''
+          : null
+        : value()
   while (recorder.size < shape.operations || flights.size > 0) {
     const seat = random.integer(0, shape.processes)
     const flight = flights.get(seat)
-    if (late.length > 0 && random.integer(0, 8) === 0) effect(late.splice(random.integer(0, late.length), 1)[0] as Flight)
+    if (late.length > 0 && random.integer(0, 8) === 0)
+      effect(late.splice(random.integer(0, late.length), 1)[0] as Flight)
     if (flight === undefined) {
       if (recorder.size >= shape.operations) continue
       const f = functions[random.integer(0, functions.length)] as string
       const operation = { f, input: input(f), process: names[seat] as number }
-      flights.set(seat, { id: recorder.invoke(operation.process, f, null, operation.input), operation, answer: undefined })
+      flights.set(seat, {
+        id: recorder.invoke(operation.process, f, null, operation.input),
+        operation,
+        answer: undefined,
+      })
     } else if (flight.answer === undefined && random.next() < 0.6) effect(flight)
     else finish(seat, flight)
   }
@@ -153,6 +202,11 @@ export function randomHistory(random: Random, model: ModelName, shape: RandomHis
     effect(flight)
     const lying = random.next() < shape.lies
     if (flight.answer === REFUSED && !lying) recorder.complete(flight.id, 'fail')
-    else recorder.complete(flight.id, 'ok', lying || flight.answer === REFUSED ? lie(flight.operation.f) : flight.answer ?? null)
+    else
+      recorder.complete(
+        flight.id,
+        'ok',
+        lying || flight.answer === REFUSED ? lie(flight.operation.f) : (flight.answer ?? null),
+      )
   }
 }

@@ -19,13 +19,19 @@ function run<T>(generator: Generator<unknown, T>): T {
 }
 
 const shown = (operations: readonly Operation[]): string =>
-  operations.map((operation) => `${operation.invoked}-${operation.completed} ${described(operation)} ${operation.outcome}`).join('\n')
+  operations
+    .map((operation) => `${operation.invoked}-${operation.completed} ${described(operation)} ${operation.outcome}`)
+    .join('\n')
 
 function shapeOf(seed: number): RandomHistory {
   const random = seededRandom(seed * 7 + 1)
   const draw = (...from: number[]): number => from[random.integer(0, from.length)] as number
   return {
-    operations: random.integer(1, 8), processes: random.integer(1, 4), values: draw(0, 2, 3), unknown: draw(0, 0.2, 0.5), failed: draw(0, 0.1),
+    operations: random.integer(1, 8),
+    processes: random.integer(1, 4),
+    values: draw(0, 2, 3),
+    unknown: draw(0, 0.2, 0.5),
+    failed: draw(0, 0.1),
     lies: draw(0, 0.2, 0.6),
   }
 }
@@ -42,10 +48,17 @@ describe.each(Object.keys(MODELS) as ModelName[])('%s', { timeout: TIMEOUT_MS },
       const problem = problemOf(model, operations)
       const judged = model.shape(operations.filter(({ outcome }) => outcome !== 'fail'))
       const verdicts = {
-        depthFirst: run(searchLinearization(problem)), breadthFirst: run(searchFrontier(problem)).kind === 'linearizable',
-        check: checkLinearizable({ operations }, name, { explainBudget: 0 }).verdict === 'linearizable', shape: judged ?? expected,
+        depthFirst: run(searchLinearization(problem)),
+        breadthFirst: run(searchFrontier(problem)).kind === 'linearizable',
+        check: checkLinearizable({ operations }, name, { explainBudget: 0 }).verdict === 'linearizable',
+        shape: judged ?? expected,
       }
-      expect(verdicts, `seed ${seed}\n${shown(operations)}`).toEqual({ depthFirst: expected, breadthFirst: expected, check: expected, shape: expected })
+      expect(verdicts, `seed ${seed}\n${shown(operations)}`).toEqual({
+        depthFirst: expected,
+        breadthFirst: expected,
+        check: expected,
+        shape: expected,
+      })
       accepted += Number(expected)
       byShape += Number(judged !== null)
     }
@@ -63,11 +76,20 @@ describe.each(Object.keys(MODELS) as ModelName[])('%s', { timeout: TIMEOUT_MS },
       const text = `seed ${seed}\n${shown(operations)}\n${shown(failure.smallest)}`
       expect(isLinearizableByForce(failure.smallest, PLAIN[name]()), text).toBe(false)
       expect(failure.isMinimal, text).toBe(true)
-      expect(failure.smallest.map(({ index }) => index), text).toContain(failure.culprit?.index)
+      expect(
+        failure.smallest.map(({ index }) => index),
+        text,
+      ).toContain(failure.culprit?.index)
       expect(failure.possible, text).not.toEqual([])
       // The prefix up to the culprit's end is linearizable, with it it is not.
-      const cut = (until: number): Operation[] => operations.filter(({ invoked, outcome }) => invoked <= until && outcome !== 'fail').map((each) =>
-        each.completed <= until ? each : { ...each, outcome: 'unknown' as const, completed: Infinity, output: null })
+      const cut = (until: number): Operation[] =>
+        operations
+          .filter(({ invoked, outcome }) => invoked <= until && outcome !== 'fail')
+          .map((each) =>
+            each.completed <= until
+              ? each
+              : { ...each, outcome: 'unknown' as const, completed: Infinity, output: null },
+          )
       const end = failure.culprit?.completed ?? 0
       expect(isLinearizableByForce(cut(end - 1), PLAIN[name]()), text).toBe(true)
       expect(isLinearizableByForce(cut(end), PLAIN[name]()), text).toBe(false)
@@ -77,11 +99,15 @@ describe.each(Object.keys(MODELS) as ModelName[])('%s', { timeout: TIMEOUT_MS },
   test('a closed part of a linearizable history is linearizable', () => {
     for (let seed = 0; seed < HISTORIES / 2; seed++) {
       const random = seededRandom(seed + 77)
-      const operations = randomHistory(random, name, { ...shapeOf(seed), lies: 0 }).operations.filter(({ outcome }) => outcome !== 'fail')
+      const operations = randomHistory(random, name, { ...shapeOf(seed), lies: 0 }).operations.filter(
+        ({ outcome }) => outcome !== 'fail',
+      )
       const kept = Uint8Array.from(operations, () => Number(random.next() < 0.6))
       model.closure(operations).close(kept)
       const part = operations.filter((_, i) => kept[i] === 1)
-      expect(isLinearizableByForce(part, PLAIN[name]()), `seed ${seed}\n${shown(operations)}\n\n${shown(part)}`).toBe(true)
+      expect(isLinearizableByForce(part, PLAIN[name]()), `seed ${seed}\n${shown(operations)}\n\n${shown(part)}`).toBe(
+        true,
+      )
     }
   })
 })

@@ -1,4 +1,7 @@
-/** Whole histories: parted by key, since a history is linearizable exactly where the history of each object is (Herlihy and Wing, 1990). */
+/**
+ * Whole histories: parted by key, since a history is linearizable exactly where the history of each object is (Herlihy
+ * and Wing, 1990).
+ */
 import type { History, Operation } from '../history'
 import { MODELS, type Model, type ModelName } from '../models'
 import { canonical, type Value } from '../values'
@@ -57,7 +60,9 @@ export function partitionByKey(history: History): { key: Value; operations: Oper
 
 /** Yields its progress every few thousand steps; a caller that stops asking has cancelled it. */
 export function* linearizabilityCheck(
-  history: History, modelName: ModelName, options: LinearizabilityOptions = {},
+  history: History,
+  modelName: ModelName,
+  options: LinearizabilityOptions = {},
 ): Generator<Progress, LinearizabilityReport> {
   const model: Model = MODELS[modelName]
   const { budget = BUDGET_STEPS_DEFAULT, explainBudget = EXPLAIN_STEPS_DEFAULT, isCancelled = () => false } = options
@@ -89,7 +94,13 @@ export function* linearizabilityCheck(
       if (turn.value.kind !== 'not-linearizable') continue
       const { culprit } = turn.value
       let explained = 0
-      const explaining = explainFailure(model, key, operations, culprit, () => explained > explainBudget || isCancelled())
+      const explaining = explainFailure(
+        model,
+        key,
+        operations,
+        culprit,
+        () => explained > explainBudget || isCancelled(),
+      )
       let part = explaining.next()
       for (; part.done !== true; part = explaining.next()) {
         explained += part.value
@@ -99,16 +110,28 @@ export function* linearizabilityCheck(
       break
     }
   }
-  const count = (outcome: Operation['outcome']): number => history.operations.reduce((sum, each) => sum + Number(each.outcome === outcome), 0)
+  const count = (outcome: Operation['outcome']): number =>
+    history.operations.reduce((sum, each) => sum + Number(each.outcome === outcome), 0)
   return {
     verdict: failure !== null ? 'not-linearizable' : undecided.length > 0 ? 'inconclusive' : 'linearizable',
-    model: modelName, operations: history.operations.length, unknown: count('unknown'), failed: count('fail'), partitions: parts.length,
-    undecided: failure === null ? undecided : [], steps, methods, failure,
+    model: modelName,
+    operations: history.operations.length,
+    unknown: count('unknown'),
+    failed: count('fail'),
+    partitions: parts.length,
+    undecided: failure === null ? undecided : [],
+    steps,
+    methods,
+    failure,
   }
 }
 
 /** Judges a history at one go. An exhausted budget gives `inconclusive`, never `linearizable`. */
-export function checkLinearizable(history: History, model: ModelName, options: LinearizabilityOptions = {}): LinearizabilityReport {
+export function checkLinearizable(
+  history: History,
+  model: ModelName,
+  options: LinearizabilityOptions = {},
+): LinearizabilityReport {
   const checking = linearizabilityCheck(history, model, options)
   let turn = checking.next()
   while (turn.done !== true) turn = checking.next()

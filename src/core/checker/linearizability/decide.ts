@@ -1,7 +1,7 @@
 /**
- * Is one object's history linearizable? First by its shape, where that is exact; then the depth-first search, which is fast where
- * the answer is yes; then both searches in turns, since the breadth-first one is fast where the answer is no and needs memory for
- * one moment only.
+ * Is one object's history linearizable? First by its shape, where that is exact; then the depth-first search, which is
+ * fast where the answer is yes; then both searches in turns, since the breadth-first one is fast where the answer is no
+ * and needs memory for one moment only.
  */
 import type { Operation } from '../history'
 import type { Model } from '../models'
@@ -26,7 +26,9 @@ export function* decide(model: Model, operations: readonly Operation[]): Generat
   const judged = model.shape(took)
   if (judged !== null) {
     yield took.length
-    return judged ? { kind: 'linearizable', method: 'shape' } : { kind: 'not-linearizable', method: 'shape', culprit: null }
+    return judged
+      ? { kind: 'linearizable', method: 'shape' }
+      : { kind: 'not-linearizable', method: 'shape', culprit: null }
   }
   return yield* searchBoth(problemOf(model, took))
 }
@@ -57,7 +59,12 @@ export function* searchBoth(problem: Problem): Generator<number, Decision> {
       yield turn.value
     } else if (turn.value.kind === 'too-large') isBroadOver = true
     else if (turn.value.kind === 'linearizable') return { kind: 'linearizable', method: 'breadth-first' }
-    else return { kind: 'not-linearizable', method: 'breadth-first', culprit: problem.operations[turn.value.end.operation] ?? null }
+    else
+      return {
+        kind: 'not-linearizable',
+        method: 'breadth-first',
+        culprit: problem.operations[turn.value.end.operation] ?? null,
+      }
   }
   return { kind: 'undecided' }
 }

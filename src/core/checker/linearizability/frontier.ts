@@ -1,8 +1,9 @@
 /**
- * Breadth first over configurations: the just-in-time linearization of Lowe, "Testing for linearizability" (Concurrency and
- * Computation 29 (4), 2017). After each end of an operation it holds every configuration (operations under way that took effect,
- * the state) that the history so far allows. It needs memory for one moment only, and where the last configuration dies, the
- * events before are the longest prefix that is linearizable, and the operation that ended is the one without a place.
+ * Breadth first over configurations: the just-in-time linearization of Lowe, "Testing for linearizability" (Concurrency
+ * and Computation 29 (4), 2017). After each end of an operation it holds every configuration (operations under way that
+ * took effect, the state) that the history so far allows. It needs memory for one moment only, and where the last
+ * configuration dies, the events before are the longest prefix that is linearizable, and the operation that ended is
+ * the one without a place.
  */
 import { Tuples } from '../../base'
 import { NEVER, type Problem } from './problem'
@@ -18,7 +19,10 @@ export interface DeadEnd {
   readonly states: readonly number[]
 }
 
-export type FrontierOutcome = { readonly kind: 'linearizable' } | { readonly kind: 'dead-end'; readonly end: DeadEnd } | { readonly kind: 'too-large' }
+export type FrontierOutcome =
+  | { readonly kind: 'linearizable' }
+  | { readonly kind: 'dead-end'; readonly end: DeadEnd }
+  | { readonly kind: 'too-large' }
 
 /** Columns of a configuration; slots follow. */
 const STATE = 0
@@ -58,8 +62,11 @@ class Frontier {
     return this.#expanded.bytes + this.#survivors.bytes + this.#problem.machine.bytes > FRONTIER_BYTES_MAX
   }
 
-  /** Every configuration in which the operation has taken effect, reached by as few others as needed. Null where there is none. */
-  * end(operation: number): Generator<number, DeadEnd | null | 'too-large'> {
+  /**
+   * Every configuration in which the operation has taken effect, reached by as few others as needed. Null where there
+   * is none.
+   */
+  *end(operation: number): Generator<number, DeadEnd | null | 'too-large'> {
     this.#survivors.clear()
     this.#expanded.clear()
     let told = this.steps
@@ -74,8 +81,8 @@ class Frontier {
       yield this.steps - told
       told = this.steps
     }
-    if (this.#survivors.count === 0) return { operation, states: this.#states() };
-    [this.#configurations, this.#survivors] = [this.#survivors, this.#configurations]
+    if (this.#survivors.count === 0) return { operation, states: this.#states() }
+    ;[this.#configurations, this.#survivors] = [this.#survivors, this.#configurations]
     if (this.#begun > 0) this.#dropDominated()
     this.#effects.delete(operation)
     this.#reads.delete(operation)
@@ -134,7 +141,8 @@ class Frontier {
     for (let ordinal = 0; ordinal < this.#begun; ordinal++) {
       const operation = unknown.members[ordinal] as number
       const twin = unknown.twins[ordinal] as number
-      if (unknown.has(set, ordinal) || (twin >= 0 && !unknown.has(set, twin)) || (called[operation] as number) < 0) continue
+      if (unknown.has(set, ordinal) || (twin >= 0 && !unknown.has(set, twin)) || (called[operation] as number) < 0)
+        continue
       this.steps++
       const next = machine.step(state, operation)
       if (next < 0 || next === state) continue
@@ -145,7 +153,9 @@ class Frontier {
     }
   }
 
-  /** Of configurations that differ in unknown operations only, one that used fewer can do all that one with more can. */
+  /**
+   * Of configurations that differ in unknown operations only, one that used fewer can do all that one with more can.
+   */
   #dropDominated(): void {
     const { unknown } = this.#problem
     const groups = new Map<string, number[]>()
@@ -172,7 +182,7 @@ class Frontier {
         this.#survivors.add(row)
       }
     }
-    [this.#configurations, this.#survivors] = [this.#survivors, this.#configurations]
+    ;[this.#configurations, this.#survivors] = [this.#survivors, this.#configurations]
   }
 }
 

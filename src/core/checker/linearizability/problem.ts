@@ -15,8 +15,8 @@ export interface Problem {
   /** Known operations by their ends. */
   readonly byReturn: Int32Array
   /**
-   * Two known operations that overlap never share a slot, so that the operations under way at a moment are a set of slots.
-   * -1 for unknown outcomes.
+   * Two known operations that overlap never share a slot, so that the operations under way at a moment are a set of
+   * slots. -1 for unknown outcomes.
    */
   readonly slots: Int32Array
   readonly slotCount: number
@@ -39,10 +39,14 @@ export function problemOf(model: Model, operations: readonly Operation[], hindsi
   let slotCount = 0
   let ended = 0
   for (const i of known) {
-    for (; (returned[byReturn[ended] as number] as number) < (called[i] as number); ended++) free.push(slots[byReturn[ended] as number] as number)
+    for (; (returned[byReturn[ended] as number] as number) < (called[i] as number); ended++)
+      free.push(slots[byReturn[ended] as number] as number)
     slots[i] = free.pop() ?? slotCount++
   }
-  const unknown = new UnknownSets(Array.from({ length: size }, (_, i) => i).filter((i) => returned[i] === NEVER), machine.classes)
+  const unknown = new UnknownSets(
+    Array.from({ length: size }, (_, i) => i).filter((i) => returned[i] === NEVER),
+    machine.classes,
+  )
   return { operations: kept, machine, size, called, returned, byReturn, slots, slotCount, unknown }
 }
 
@@ -76,7 +80,7 @@ export class UnknownSets {
     const pair = set * this.members.length + ordinal
     const known = this.#joined.get(pair)
     if (known !== undefined) return known
-    const members = [...this.#sets[set] as readonly number[], ordinal].sort((a, b) => a - b)
+    const members = [...(this.#sets[set] as readonly number[]), ordinal].sort((a, b) => a - b)
     const text = members.join(' ')
     let id = this.#ids.get(text)
     if (id === undefined) {

@@ -1,13 +1,14 @@
 /**
- * Depth first: Wing and Gong, "Testing and Verifying Concurrent Objects" (JPDC 17, 1993), with the memo of Lowe, "Testing for
- * linearizability" (Concurrency and Computation 29 (4), 2017). Operations stand in linked lists; one that is given its place is
- * lifted out, and put back when the search turns round. A configuration (what took effect, the state) is entered once.
+ * Depth first: Wing and Gong, "Testing and Verifying Concurrent Objects" (JPDC 17, 1993), with the memo of Lowe,
+ * "Testing for linearizability" (Concurrency and Computation 29 (4), 2017). Operations stand in linked lists; one that
+ * is given its place is lifted out, and put back when the search turns round. A configuration (what took effect, the
+ * state) is entered once.
  *
  * - Only operations that began before the first end among those without a place may come next.
  * - A read that fits the state is given its place at once: what is legal with it later is legal with it now.
  * - Operations of unknown outcome come last, and of those that do the same the oldest first.
- * - What took effect is told by the operation whose end comes first, and one bit for each slot: an operation flips the bit of its
- *   slot, and of the operations of a slot all but the last that began before that end have their place.
+ * - What took effect is told by the operation whose end comes first, and one bit for each slot: an operation flips the
+ *   bit of its slot, and of the operations of a slot all but the last that began before that end have their place.
  */
 import { Tuples } from '../../base'
 import type { Machine } from '../models'
@@ -87,13 +88,26 @@ class Search {
     this.#machine = machine
     this.#state = machine.initial
     const known = Array.from({ length: size }, (_, i) => i).filter((i) => returned[i] !== NEVER)
-    this.#reads = new OperationList(size, known.filter((i) => machine.pure[i] === 1))
-    this.#effects = new OperationList(size, known.filter((i) => machine.pure[i] === 0))
+    this.#reads = new OperationList(
+      size,
+      known.filter((i) => machine.pure[i] === 1),
+    )
+    this.#effects = new OperationList(
+      size,
+      known.filter((i) => machine.pure[i] === 0),
+    )
     this.#unknown = new OperationList(unknown.members.length, unknown.members.keys())
     this.#ends = new OperationList(size, byReturn)
     this.#ordinals = new Int32Array(size).fill(-1)
-    unknown.members.forEach((operation, ordinal) => { this.#ordinals[operation] = ordinal })
-    this.#choices = { operation: new Int32Array(size), state: new Int32Array(size), unknownSet: new Int32Array(size), forced: new Uint8Array(size) }
+    unknown.members.forEach((operation, ordinal) => {
+      this.#ordinals[operation] = ordinal
+    })
+    this.#choices = {
+      operation: new Int32Array(size),
+      state: new Int32Array(size),
+      unknownSet: new Int32Array(size),
+      forced: new Uint8Array(size),
+    }
     this.#memo = new Tuples(3 + Math.ceil(slotCount / 32))
     this.#row = new Int32Array(this.#memo.width)
   }
@@ -130,7 +144,7 @@ class Search {
       this.#unknownSet = this.#problem.unknown.with(this.#unknownSet, ordinal)
       return
     }
-    (this.#machine.pure[operation] === 1 ? this.#reads : this.#effects).lift(operation)
+    ;(this.#machine.pure[operation] === 1 ? this.#reads : this.#effects).lift(operation)
     this.#ends.lift(operation)
     this.#flip(operation)
   }
@@ -147,8 +161,8 @@ class Search {
       return operation
     }
     this.#flip(operation)
-    this.#ends.unlift(operation);
-    (this.#machine.pure[operation] === 1 ? this.#reads : this.#effects).unlift(operation)
+    this.#ends.unlift(operation)
+    ;(this.#machine.pure[operation] === 1 ? this.#reads : this.#effects).unlift(operation)
     return operation
   }
 
@@ -158,7 +172,11 @@ class Search {
     for (let again = true; again && !this.isDone;) {
       again = false
       const bound = this.#bound
-      for (let read = next[head] as number; read !== head && (called[read] as number) < bound; read = next[read] as number) {
+      for (
+        let read = next[head] as number;
+        read !== head && (called[read] as number) < bound;
+        read = next[read] as number
+      ) {
         this.steps++
         if (this.#machine.step(this.#state, read) !== this.#state) continue
         this.#place(read, this.#state, true)
@@ -167,20 +185,30 @@ class Search {
     }
   }
 
-  /** Gives the next operation its place, beginning after the choice `after` (-1 for the first). False where none fits. */
+  /**
+   * Gives the next operation its place, beginning after the choice `after` (-1 for the first). False where none fits.
+   */
   advance(after: number): boolean {
     const { called } = this.#problem
     const bound = this.#bound
     const wasUnknown = after >= 0 && (this.#ordinals[after] as number) >= 0
     if (!wasUnknown) {
       const { next, head } = this.#effects
-      for (let each = next[after < 0 ? head : after] as number; each !== head && (called[each] as number) < bound; each = next[each] as number) {
+      for (
+        let each = next[after < 0 ? head : after] as number;
+        each !== head && (called[each] as number) < bound;
+        each = next[each] as number
+      ) {
         if (this.#try(each)) return true
       }
     }
     const { next, head } = this.#unknown
     const { members, twins } = this.#problem.unknown
-    for (let ordinal = next[wasUnknown ? this.#ordinals[after] as number : head] as number; ordinal !== head; ordinal = next[ordinal] as number) {
+    for (
+      let ordinal = next[wasUnknown ? (this.#ordinals[after] as number) : head] as number;
+      ordinal !== head;
+      ordinal = next[ordinal] as number
+    ) {
       const each = members[ordinal] as number
       if ((called[each] as number) > bound) return false
       const twin = twins[ordinal] as number
@@ -221,7 +249,10 @@ function* leaving<T>(steps: number, value: T): Generator<number, T> {
   return value
 }
 
-/** True where a linearization exists; null where the memo is full. Yields the number of steps taken since the last yield. */
+/**
+ * True where a linearization exists; null where the memo is full. Yields the number of steps taken since the last
+ * yield.
+ */
 export function* searchLinearization(problem: Problem): Generator<number, boolean | null> {
   const search = new Search(problem)
   let told = 0

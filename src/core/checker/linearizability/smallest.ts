@@ -1,7 +1,8 @@
 /**
- * What is wrong with a history, with the fewest operations: the longest prefix that is linearizable, the operation whose end breaks
- * it, and a part of the history that is not linearizable either and from which nothing can be left out (delta debugging after
- * Zeller and Hildebrandt, 2002). Only parts that the model calls closed are tried, so that the part convicts the whole.
+ * What is wrong with a history, with the fewest operations: the longest prefix that is linearizable, the operation
+ * whose end breaks it, and a part of the history that is not linearizable either and from which nothing can be left out
+ * (delta debugging after Zeller and Hildebrandt, 2002). Only parts that the model calls closed are tried, so that the
+ * part convicts the whole.
  */
 import type { Operation } from '../history'
 import type { Model } from '../models'
@@ -35,8 +36,13 @@ const STEPS_FOR_POSSIBILITIES = 1_000_000
 
 /** The history up to and with the event at `position`. */
 export function cutAfter(operations: readonly Operation[], position: number): Operation[] {
-  return operations.filter(({ invoked }) => invoked <= position).map((operation) =>
-    operation.completed <= position ? operation : { ...operation, outcome: 'unknown', completed: Infinity, output: null, completedAt: null })
+  return operations
+    .filter(({ invoked }) => invoked <= position)
+    .map((operation) =>
+      operation.completed <= position
+        ? operation
+        : { ...operation, outcome: 'unknown', completed: Infinity, output: null, completedAt: null },
+    )
 }
 
 class Trials {
@@ -50,7 +56,7 @@ class Trials {
     this.isOver = isOver
   }
 
-  * isBroken(operations: readonly Operation[]): Generator<number, boolean> {
+  *isBroken(operations: readonly Operation[]): Generator<number, boolean> {
     const deciding = decide(this.#model, operations)
     let steps = 0
     yield operations.length * STEPS_PER_OPERATION
@@ -70,7 +76,10 @@ class Trials {
   }
 }
 
-/** The first operation, by ends, at whose end the history is broken; by halving, since a prefix of a linearizable history is one. */
+/**
+ * The first operation, by ends, at whose end the history is broken; by halving, since a prefix of a linearizable
+ * history is one.
+ */
 function* firstBreak(trials: Trials, operations: readonly Operation[]): Generator<number, Operation | null> {
   const ended = operations.filter(({ outcome }) => outcome === 'ok').sort((a, b) => a.completed - b.completed)
   let low = 0
@@ -86,8 +95,14 @@ function* firstBreak(trials: Trials, operations: readonly Operation[]): Generato
   return ended[low] ?? null
 }
 
-/** The same by the frontier, in one go, where the machine does not look ahead. A model with a shape is halved faster. */
-function* frontierBreak(model: Model, operations: readonly Operation[], known: Operation | null): Generator<number, Operation | null> {
+/**
+ * The same by the frontier, in one go, where the machine does not look ahead. A model with a shape is halved faster.
+ */
+function* frontierBreak(
+  model: Model,
+  operations: readonly Operation[],
+  known: Operation | null,
+): Generator<number, Operation | null> {
   const problem = problemOf(model, operations)
   if (problem.machine.foresees) return null
   if (known !== null) return known
@@ -95,7 +110,7 @@ function* frontierBreak(model: Model, operations: readonly Operation[], known: O
   const searching = deadEndOf(problem)
   let steps = 0
   for (let turn = searching.next(); steps < STEPS_FOR_FRONTIER; turn = searching.next()) {
-    if (turn.done === true) return turn.value === null ? null : problem.operations[turn.value.operation] ?? null
+    if (turn.done === true) return turn.value === null ? null : (problem.operations[turn.value.operation] ?? null)
     steps += turn.value
     yield turn.value
   }
@@ -121,7 +136,7 @@ class Shrinking {
   }
 
   /** Takes `kept` over where the closed part of it is still broken. */
-  * try(kept: Uint8Array): Generator<number, boolean> {
+  *try(kept: Uint8Array): Generator<number, boolean> {
     this.#model.closure(this.#operations).close(kept)
     const part = this.#operations.filter((_, i) => kept[i] === 1)
     if (!(yield* this.#trials.isBroken(part))) return false
@@ -130,7 +145,7 @@ class Shrinking {
   }
 
   /** Most failures need only what happened last. */
-  * keepTail(): Generator<number, void> {
+  *keepTail(): Generator<number, void> {
     const size = this.#operations.length
     for (let tail = 16; tail < size && !this.#trials.isOver(); tail *= 4) {
       const kept = new Uint8Array(size)
@@ -139,7 +154,7 @@ class Shrinking {
     }
   }
 
-  * remove(): Generator<number, void> {
+  *remove(): Generator<number, void> {
     let chunks = 2
     for (let members = this.members; members.length > 1 && !this.#trials.isOver();) {
       const length = Math.ceil(members.length / chunks)
@@ -159,7 +174,11 @@ class Shrinking {
 }
 
 export function* explainFailure(
-  model: Model, key: Value, all: readonly Operation[], known: Operation | null, isOver: () => boolean,
+  model: Model,
+  key: Value,
+  all: readonly Operation[],
+  known: Operation | null,
+  isOver: () => boolean,
 ): Generator<number, LinearizabilityFailure> {
   const operations = all.filter(({ outcome }) => outcome !== 'fail')
   const trials = new Trials(model, isOver)
@@ -174,16 +193,32 @@ export function* explainFailure(
   const whole = isOver() ? [] : yield* possibilities(model, upTo, culprit)
   const possible = whole.length > 0 || isOver() ? whole : yield* possibilities(model, smallest, culprit)
   const before = culprit === null ? null : operations.filter(({ completed }) => completed < culprit.completed)
-  const prefix = before === null || culprit === null ? null : {
-    operations: before.length,
-    events: operations.reduce((sum, each) => sum + Number(each.invoked < culprit.completed) + Number(each.completed < culprit.completed), 0),
-  }
+  const prefix =
+    before === null || culprit === null
+      ? null
+      : {
+          operations: before.length,
+          events: operations.reduce(
+            (sum, each) => sum + Number(each.invoked < culprit.completed) + Number(each.completed < culprit.completed),
+            0,
+          ),
+        }
   return {
-    key, prefix, culprit, smallest, isMinimal: !trials.gaveUp && !isOver(), possible, sentence: sentenceOf(model.name, key, culprit, possible),
+    key,
+    prefix,
+    culprit,
+    smallest,
+    isMinimal: !trials.gaveUp && !isOver(),
+    possible,
+    sentence: sentenceOf(model.name, key, culprit, possible),
   }
 }
 
-function* possibilities(model: Model, part: readonly Operation[], culprit: Operation | null): Generator<number, string[]> {
+function* possibilities(
+  model: Model,
+  part: readonly Operation[],
+  culprit: Operation | null,
+): Generator<number, string[]> {
   const problem = problemOf(model, part, false)
   const searching = deadEndOf(problem)
   let turn = searching.next()

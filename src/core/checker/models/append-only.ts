@@ -1,13 +1,14 @@
 /**
- * A string that is only appended to and read. Every read must be a prefix of the longest one, so that a state is the length of a
- * prefix of it, and an append that does not continue it is refused at once. Without this a search would try the orders of
- * concurrent appends up to the next read.
+ * A string that is only appended to and read. Every read must be a prefix of the longest one, so that a state is the
+ * length of a prefix of it, and an append that does not continue it is refused at once. Without this a search would try
+ * the orders of concurrent appends up to the next read.
  */
 import { canonical, shown, type Value } from '../values'
 import type { Access } from './access'
 import { classify, ILLEGAL, type Machine } from './model'
 
-export const asText = (value: Value): string => (value === null ? '' : typeof value === 'string' ? value : canonical(value))
+export const asText = (value: Value): string =>
+  value === null ? '' : typeof value === 'string' ? value : canonical(value)
 
 class AppendOnlyMachine implements Machine {
   readonly initial = 0
@@ -31,8 +32,15 @@ class AppendOnlyMachine implements Machine {
       return text !== null && longest.startsWith(text) ? text.length : -1
     })
     this.useless = Uint8Array.from(accesses, ({ effect }, i) =>
-      Number(unknown(i) && (effect === 'read' || !longest.includes(this.#suffixes[i] as string) || this.#suffixes[i] === '')))
-    this.classes = classify(accesses.map(({ effect }, i) => (effect === 'read' ? `read ${String(this.#needs[i])}` : `append ${this.#suffixes[i] as string}`)))
+      Number(
+        unknown(i) && (effect === 'read' || !longest.includes(this.#suffixes[i] as string) || this.#suffixes[i] === ''),
+      ),
+    )
+    this.classes = classify(
+      accesses.map(({ effect }, i) =>
+        effect === 'read' ? `read ${String(this.#needs[i])}` : `append ${this.#suffixes[i] as string}`,
+      ),
+    )
   }
 
   /** The length of the prefix; one more than the longest read stands for everything beyond it, which nobody saw. */

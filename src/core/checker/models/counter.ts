@@ -10,7 +10,10 @@ const FUNCTIONS = ['read', ...Object.keys(SIGNS)]
 function deltaOf({ f, input }: Operation): bigint | null {
   const sign = SIGNS[f]
   if (sign === undefined) return null
-  return BigInt(sign) * (typeof input === 'bigint' ? input : typeof input === 'number' && Number.isInteger(input) ? BigInt(input) : 1n)
+  return (
+    BigInt(sign) *
+    (typeof input === 'bigint' ? input : typeof input === 'number' && Number.isInteger(input) ? BigInt(input) : 1n)
+  )
 }
 
 const whole = (value: Value): bigint | null =>
@@ -33,7 +36,9 @@ class CounterMachine implements Machine {
     this.#seen = operations.map(({ output }) => whole(output))
     this.pure = Uint8Array.from(this.#deltas, (delta) => Number(delta === null || delta === 0n))
     this.useless = Uint8Array.from(operations, ({ outcome }, i) => Number(outcome === 'unknown' && this.pure[i] === 1))
-    this.classes = classify(this.#deltas.map((delta, i) => (delta === null ? `read ${String(this.#seen[i])}` : `add ${String(delta)}`)))
+    this.classes = classify(
+      this.#deltas.map((delta, i) => (delta === null ? `read ${String(this.#seen[i])}` : `add ${String(delta)}`)),
+    )
   }
 
   step(state: number, operation: number): number {
@@ -70,11 +75,16 @@ class CounterClosure implements Closure {
 }
 
 export const counter: Model = {
-  name: 'counter', functions: FUNCTIONS,
+  name: 'counter',
+  functions: FUNCTIONS,
   expects: ({ f, input, output, outcome }) => {
     if (!FUNCTIONS.includes(f)) return `one of ${FUNCTIONS.join(', ')}`
-    if (f === 'read') return outcome === 'ok' && (whole(output) === null) ? 'a whole number that was read' : null
-    return input !== null && whole(input) === null ? 'a whole number' : f === 'add' && input === null ? 'a whole number to add' : null
+    if (f === 'read') return outcome === 'ok' && whole(output) === null ? 'a whole number that was read' : null
+    return input !== null && whole(input) === null
+      ? 'a whole number'
+      : f === 'add' && input === null
+        ? 'a whole number to add'
+        : null
   },
   compile: (operations) => new CounterMachine(operations),
   closure: (operations) => new CounterClosure(operations),

@@ -1,6 +1,7 @@
 /**
- * A lock that one process holds at a time: acquire, release. It is not re-entrant, and only its holder releases it. Where acquire is
- * answered with a number that was not asked for, that number is a fencing token and grows from holder to holder.
+ * A lock that one process holds at a time: acquire, release. It is not re-entrant, and only its holder releases it.
+ * Where acquire is answered with a number that was not asked for, that number is a fencing token and grows from holder
+ * to holder.
  */
 import type { Operation, ProcessId } from '../history'
 import { classify, ILLEGAL, type Closure, type Machine, type Model } from './model'
@@ -16,8 +17,10 @@ interface LockAccess {
 }
 
 const accessOf = ({ f, process, input, output }: Operation): LockAccess => ({
-  acquires: f === 'acquire', process,
-  token: f === 'acquire' && input === null && (typeof output === 'number' || typeof output === 'bigint') ? output : null,
+  acquires: f === 'acquire',
+  process,
+  token:
+    f === 'acquire' && input === null && (typeof output === 'number' || typeof output === 'bigint') ? output : null,
 })
 
 class LockMachine implements Machine {
@@ -39,23 +42,32 @@ class LockMachine implements Machine {
 
   constructor(operations: readonly Operation[]) {
     this.#accesses = operations.map(accessOf)
-    for (const { process } of this.#accesses) if (!this.#processes.has(process)) this.#processes.set(process, this.#processes.size)
+    for (const { process } of this.#accesses)
+      if (!this.#processes.has(process)) this.#processes.set(process, this.#processes.size)
     this.#owners = Int32Array.from(this.#accesses, ({ process }) => this.#processes.get(process) ?? FREE)
     const tokens = this.#accesses.flatMap(({ token }) => (token === null ? [] : [token]))
     this.#tokens = [...new Set(tokens)].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0))
     const rankOf = new Map(this.#tokens.map((token, i) => [token, i + 1]))
-    this.#ranks = Int32Array.from(this.#accesses, ({ token }) => (token === null ? 0 : rankOf.get(token) ?? 0))
+    this.#ranks = Int32Array.from(this.#accesses, ({ token }) => (token === null ? 0 : (rankOf.get(token) ?? 0)))
     this.pure = new Uint8Array(operations.length)
-    this.classes = classify(this.#accesses.map(({ acquires }, i) => `${String(acquires)} ${String(this.#owners[i])} ${String(this.#ranks[i])}`))
+    this.classes = classify(
+      this.#accesses.map(
+        ({ acquires }, i) => `${String(acquires)} ${String(this.#owners[i])} ${String(this.#ranks[i])}`,
+      ),
+    )
     this.useless = this.#uselessOnes(operations)
   }
 
-  /** A lock that was perhaps taken and surely never given back is not in the way of a linearization that leaves the taking out. */
+  /**
+   * A lock that was perhaps taken and surely never given back is not in the way of a linearization that leaves the
+   * taking out.
+   */
   #uselessOnes(operations: readonly Operation[]): Uint8Array {
     const lastRelease = new Map<ProcessId, number>()
     for (const { f, process, invoked } of operations) if (f === 'release') lastRelease.set(process, invoked)
     return Uint8Array.from(operations, ({ f, process, outcome, invoked }) =>
-      Number(outcome === 'unknown' && f === 'acquire' && (lastRelease.get(process) ?? -1) < invoked))
+      Number(outcome === 'unknown' && f === 'acquire' && (lastRelease.get(process) ?? -1) < invoked),
+    )
   }
 
   step(state: number, operation: number): number {
@@ -89,7 +101,10 @@ class LockMachine implements Machine {
   }
 }
 
-/** What may be left out: an acquisition together with its release; of a process whose outcomes are not all known, everything or nothing. */
+/**
+ * What may be left out: an acquisition together with its release; of a process whose outcomes are not all known,
+ * everything or nothing.
+ */
 class LockClosure implements Closure {
   readonly #groups: number[][] = []
 
@@ -115,7 +130,8 @@ class LockClosure implements Closure {
 }
 
 export const lock: Model = {
-  name: 'lock', functions: ['acquire', 'release'],
+  name: 'lock',
+  functions: ['acquire', 'release'],
   expects: ({ f }) => (f === 'acquire' || f === 'release' ? null : 'one of acquire, release'),
   compile: (operations) => new LockMachine(operations),
   closure: (operations) => new LockClosure(operations),

@@ -6,7 +6,10 @@ export type ModelName = 'register' | 'kv' | 'queue' | 'lock' | 'counter'
 /** What `step` answers where the operation, with the outcome it had, cannot take effect in the state. */
 export const ILLEGAL = -1
 
-/** A model over the operations of one history: states and operations are small numbers. Operations that failed are not among them. */
+/**
+ * A model over the operations of one history: states and operations are small numbers. Operations that failed are not
+ * among them.
+ */
 export interface Machine {
   readonly initial: number
   /** The next state, or ILLEGAL. `operation` is its place in the list that was compiled. */
@@ -25,7 +28,10 @@ export interface Machine {
   possible(state: number, operation: number): string
 }
 
-/** Which operations may be left out of a history without making a linearizable one anything else. See linearizability/smallest.ts. */
+/**
+ * Which operations may be left out of a history without making a linearizable one anything else. See
+ * linearizability/smallest.ts.
+ */
 export interface Closure {
   /** Takes operations out of `kept` (1 for each that stays) until removing the missing ones can have broken nothing. */
   close(kept: Uint8Array): void
@@ -41,8 +47,8 @@ export interface Model {
   /** What is wrong with the form of an operation, as what was expected; null where nothing is. */
   expects(operation: Operation): string | null
   /**
-   * Operations in the order of their invocations, none of which failed. With `hindsight` (the default) a machine may refuse early
-   * what later answers rule out, which changes no verdict but the moment at which a search notices.
+   * Operations in the order of their invocations, none of which failed. With `hindsight` (the default) a machine may
+   * refuse early what later answers rule out, which changes no verdict but the moment at which a search notices.
    */
   compile(operations: readonly Operation[], hindsight?: boolean): Machine
   closure(operations: readonly Operation[]): Closure

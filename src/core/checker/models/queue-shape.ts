@@ -1,8 +1,9 @@
 /**
- * Queues where each value is enqueued at most once, judged by four patterns that no linearizable history has and every other one
- * does (Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs", CONCUR 2013), in O(n log n): a value that was
- * never enqueued or came out before it went in, a value that came out twice, two values in the wrong order, and a queue found empty
- * although at every moment something was surely in it. Dequeues of unknown outcome are given to the values that must have come out.
+ * Queues where each value is enqueued at most once, judged by four patterns that no linearizable history has and every
+ * other one does (Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs", CONCUR 2013), in O(n log
+ * n): a value that was never enqueued or came out before it went in, a value that came out twice, two values in the
+ * wrong order, and a queue found empty although at every moment something was surely in it. Dequeues of unknown outcome
+ * are given to the values that must have come out.
  */
 import type { Operation } from '../history'
 import { canonical, type Value } from '../values'
@@ -28,7 +29,9 @@ interface Span {
   readonly until: number
 }
 
-/** Null where a value is enqueued twice, and in rare cases where unknown dequeues overlap a queue that was found empty. */
+/**
+ * Null where a value is enqueued twice, and in rare cases where unknown dequeues overlap a queue that was found empty.
+ */
 export function queueShape(accesses: readonly QueueAccess[], operations: readonly Operation[]): boolean | null {
   const items = new Map<string, Item>()
   const empties: Span[] = []
@@ -38,7 +41,14 @@ export function queueShape(accesses: readonly QueueAccess[], operations: readonl
     if (effect === 'enqueue') {
       const key = canonical(value ?? null)
       if (items.has(key)) return null
-      items.set(key, { inFrom: invoked, inUntil: completed, certain: outcome === 'ok', outFrom: Infinity, outUntil: Infinity, taken: false })
+      items.set(key, {
+        inFrom: invoked,
+        inUntil: completed,
+        certain: outcome === 'ok',
+        outFrom: Infinity,
+        outUntil: Infinity,
+        taken: false,
+      })
     } else if (value === undefined) strays.push(invoked)
     else if (value === null) empties.push({ from: invoked, until: completed })
   }
@@ -53,12 +63,25 @@ export function queueShape(accesses: readonly QueueAccess[], operations: readonl
   const deadlines = deadlinesOf(present)
   if (deadlines === null) return false
   strays.sort((a, b) => a - b)
-  if (!areMet(deadlines.map(({ byOrder }) => byOrder), strays)) return false
+  if (
+    !areMet(
+      deadlines.map(({ byOrder }) => byOrder),
+      strays,
+    )
+  )
+    return false
   if (empties.length === 0) return true
-  const moments = emptyMoments(present, deadlines.map(({ inUntil }) => inUntil), empties, strays)
+  const moments = emptyMoments(
+    present,
+    deadlines.map(({ inUntil }) => inUntil),
+    empties,
+    strays,
+  )
   if (moments === null) return false
   // The earliest moments ask for the fewest removals; where even they do not fit, later ones might.
-  const all = deadlines.map(({ inUntil, byOrder }) => Math.min(byOrder, moments[firstAbove(moments, inUntil)] ?? Infinity))
+  const all = deadlines.map(({ inUntil, byOrder }) =>
+    Math.min(byOrder, moments[firstAbove(moments, inUntil)] ?? Infinity),
+  )
   return areMet(all, strays) ? true : null
 }
 
@@ -68,7 +91,10 @@ interface Untaken {
   readonly byOrder: number
 }
 
-/** What must come out since something that went in surely later came out. Null where two values that were taken are in the wrong order. */
+/**
+ * What must come out since something that went in surely later came out. Null where two values that were taken are in
+ * the wrong order.
+ */
 function deadlinesOf(items: readonly Item[]): Untaken[] | null {
   const byEnd = items.slice().sort((a, b) => b.inUntil - a.inUntil)
   const taken = items.filter((each) => each.taken).sort((a, b) => b.inFrom - a.inFrom)
@@ -77,7 +103,8 @@ function deadlinesOf(items: readonly Item[]): Untaken[] | null {
   let next = 0
   const untaken: Untaken[] = []
   for (const item of byEnd) {
-    for (let later = taken[next]; later !== undefined && later.inFrom > item.inUntil; later = taken[++next]) deadline = Math.min(deadline, later.outUntil)
+    for (let later = taken[next]; later !== undefined && later.inFrom > item.inUntil; later = taken[++next])
+      deadline = Math.min(deadline, later.outUntil)
     if (item.taken && deadline < item.outFrom) return null
     if (!item.taken) untaken.push({ inUntil: item.inUntil, byOrder: deadline })
   }
@@ -86,16 +113,26 @@ function deadlinesOf(items: readonly Item[]): Untaken[] | null {
 
 /** Each stray dequeue that began before a deadline serves it and every later one: the k-th deadline needs k of them. */
 function areMet(deadlines: readonly number[], strays: readonly number[]): boolean {
-  return deadlines.filter((each) => each < Infinity).sort((a, b) => a - b).every((each, i) => (strays[i] ?? Infinity) < each)
+  return deadlines
+    .filter((each) => each < Infinity)
+    .sort((a, b) => a - b)
+    .every((each, i) => (strays[i] ?? Infinity) < each)
 }
 
 /**
- * For each dequeue that found nothing the earliest moment between two events at which no value is surely inside, counting those that
- * stray dequeues can have taken by then. Null where one has none.
+ * For each dequeue that found nothing the earliest moment between two events at which no value is surely inside,
+ * counting those that stray dequeues can have taken by then. Null where one has none.
  */
-function emptyMoments(items: readonly Item[], untakenEnds: readonly number[], empties: readonly Span[], strays: readonly number[]): number[] | null {
+function emptyMoments(
+  items: readonly Item[],
+  untakenEnds: readonly number[],
+  empties: readonly Span[],
+  strays: readonly number[],
+): number[] | null {
   const length = empties.reduce((most, { until }) => Math.max(most, until), 0) + 1
-  const bump = (counts: Int32Array, at: number, by: number): void => { counts[Math.min(at, length)] = (counts[Math.min(at, length)] as number) + by }
+  const bump = (counts: Int32Array, at: number, by: number): void => {
+    counts[Math.min(at, length)] = (counts[Math.min(at, length)] as number) + by
+  }
   /** How many values are surely inside after event i, but for those that stray dequeues can have taken. */
   const change = new Int32Array(length + 1)
   const taken = items.filter((each) => each.taken && each.inUntil < each.outFrom)

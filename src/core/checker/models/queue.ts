@@ -38,11 +38,17 @@ class QueueMachine implements Machine {
 
   constructor(accesses: readonly QueueAccess[], unknown: (at: number) => boolean) {
     this.#isEnqueue = Uint8Array.from(accesses, ({ effect }) => Number(effect === 'enqueue'))
-    this.#values = Int32Array.from(accesses, ({ value }) => (value === undefined ? -2 : value === null ? -1 : this.#table.id(value)))
+    this.#values = Int32Array.from(accesses, ({ value }) =>
+      value === undefined ? -2 : value === null ? -1 : this.#table.id(value),
+    )
     this.pure = Uint8Array.from(accesses, ({ effect, value }) => Number(effect === 'dequeue' && value === null))
     this.classes = classify(accesses.map(({ effect }, i) => `${effect} ${String(this.#values[i])}`))
-    const taken = new Set(accesses.flatMap(({ effect }, i) => (effect === 'dequeue' ? [this.#values[i] as number] : [])))
-    this.useless = Uint8Array.from(accesses, ({ effect }, i) => Number(effect === 'enqueue' && unknown(i) && !taken.has(this.#values[i] as number)))
+    const taken = new Set(
+      accesses.flatMap(({ effect }, i) => (effect === 'dequeue' ? [this.#values[i] as number] : [])),
+    )
+    this.useless = Uint8Array.from(accesses, ({ effect }, i) =>
+      Number(effect === 'enqueue' && unknown(i) && !taken.has(this.#values[i] as number)),
+    )
   }
 
   step(state: number, operation: number): number {
@@ -90,8 +96,8 @@ class QueueMachine implements Machine {
 }
 
 /**
- * What may be left out: a dequeue that found nothing, and everything that was done with one value at once. Where a dequeue of
- * unknown outcome goes, so must the values that it may have taken.
+ * What may be left out: a dequeue that found nothing, and everything that was done with one value at once. Where a
+ * dequeue of unknown outcome goes, so must the values that it may have taken.
  */
 class QueueClosure implements Closure {
   readonly #groups = new Map<string, { members: number[]; surplus: number }>()
@@ -120,7 +126,8 @@ class QueueClosure implements Closure {
 }
 
 export const queue: Model = {
-  name: 'queue', functions: ['enqueue', 'dequeue'],
+  name: 'queue',
+  functions: ['enqueue', 'dequeue'],
   expects: ({ f, input, output }) => {
     if (f !== 'enqueue' && f !== 'dequeue') return 'one of enqueue, dequeue'
     return f === 'enqueue' && input === null && output === null ? 'a value to enqueue, other than null' : null

@@ -1,7 +1,8 @@
 /**
- * Which operations on a register may be left out. A read may always go. A write may go only where no operation that stays can have
- * seen it: none that stays saw its value, or another write that stays came surely between the two. Then the rest of a
- * linearization of the whole is a linearization of the part, so that a part that is not linearizable convicts the whole.
+ * Which operations on a register may be left out. A read may always go. A write may go only where no operation that
+ * stays can have seen it: none that stays saw its value, or another write that stays came surely between the two. Then
+ * the rest of a linearization of the whole is a linearization of the part, so that a part that is not linearizable
+ * convicts the whole.
  */
 import type { Operation } from '../history'
 import { canonical } from '../values'
@@ -31,7 +32,9 @@ class RegisterClosure implements Closure {
     this.#accesses = accesses
     this.#operations = operations
     this.#appends = accesses.some(({ effect }) => effect === 'append')
-    accesses.forEach((access, i) => { this.#place(access, i) })
+    accesses.forEach((access, i) => {
+      this.#place(access, i)
+    })
     this.#replacers.sort((a, b) => this.#of(a).completed - this.#of(b).completed)
   }
 
@@ -82,15 +85,24 @@ class RegisterClosure implements Closure {
     return { ends, beginnings }
   }
 
-  #mayHaveSeenTheMissing(observer: number, kept: Uint8Array, { ends, beginnings }: { ends: number[]; beginnings: number[] }): boolean {
+  #mayHaveSeenTheMissing(
+    observer: number,
+    kept: Uint8Array,
+    { ends, beginnings }: { ends: number[]; beginnings: number[] },
+  ): boolean {
     const { invoked, completed } = this.#of(observer)
     const writers = this.#writers.get(this.#keyOf((this.#accesses[observer] as Access).seen))
     if (writers === undefined) return false
     const screen = beginnings[firstFrom(ends.length, (i) => (ends[i] as number) >= invoked) - 1] ?? -1
-    const suspect = (at: number): boolean => at !== observer && kept[at] === 0 && this.#of(at).completed >= screen && this.#of(at).invoked < completed
+    const suspect = (at: number): boolean =>
+      at !== observer && kept[at] === 0 && this.#of(at).completed >= screen && this.#of(at).invoked < completed
     if (writers.unknown.some(suspect)) return true
     const { certain, latestEnd } = writers
-    for (let i = firstFrom(certain.length, (each) => this.#of(certain[each] as number).invoked >= completed) - 1; i >= 0; i--) {
+    for (
+      let i = firstFrom(certain.length, (each) => this.#of(certain[each] as number).invoked >= completed) - 1;
+      i >= 0;
+      i--
+    ) {
       if ((latestEnd[i] as number) < screen) return false
       if (suspect(certain[i] as number)) return true
     }
@@ -110,4 +122,5 @@ function firstFrom(length: number, holds: (at: number) => boolean): number {
   return low
 }
 
-export const registerClosure = (accesses: readonly Access[], operations: readonly Operation[]): Closure => new RegisterClosure(accesses, operations)
+export const registerClosure = (accesses: readonly Access[], operations: readonly Operation[]): Closure =>
+  new RegisterClosure(accesses, operations)

@@ -1,4 +1,7 @@
-/** Register and key-value: read, write, compare-and-set; for key-value also get, put, append on strings, and delete. One key at a time. */
+/**
+ * Register and key-value: read, write, compare-and-set; for key-value also get, put, append on strings, and delete. One
+ * key at a time.
+ */
 import type { Operation } from '../history'
 import { isList, shown, ValueTable } from '../values'
 import type { Access, Effect } from './access'
@@ -8,7 +11,13 @@ import { registerClosure } from './register-closure'
 import { uniqueWriteShape } from './zones'
 
 const REGISTER: Readonly<Record<string, Effect>> = { read: 'read', write: 'write', cas: 'cas' }
-const KEY_VALUE: Readonly<Record<string, Effect>> = { ...REGISTER, get: 'read', put: 'write', append: 'append', delete: 'delete' }
+const KEY_VALUE: Readonly<Record<string, Effect>> = {
+  ...REGISTER,
+  get: 'read',
+  put: 'write',
+  append: 'append',
+  delete: 'delete',
+}
 
 function accessOf(functions: Readonly<Record<string, Effect>>, { f, input, output, outcome }: Operation): Access {
   const effect = functions[f] ?? 'read'
@@ -53,11 +62,16 @@ class RegisterMachine implements Machine {
     this.#written = Int32Array.from(accesses, ({ written }) => table.id(written))
     this.#effects = Uint8Array.from(accesses, ({ effect }) => ['read', 'write', 'cas', 'append'].indexOf(effect))
     this.pure = Uint8Array.from(accesses, ({ effect }) => Number(effect === 'read'))
-    this.classes = classify(accesses.map(({ effect }, i) => `${effect} ${String(this.#seen[i])} ${String(this.#written[i])}`))
+    this.classes = classify(
+      accesses.map(({ effect }, i) => `${effect} ${String(this.#seen[i])} ${String(this.#written[i])}`),
+    )
     this.useless = this.#uselessOnes(unknown)
   }
 
-  /** A write that nobody saw can be left out, unless something appends to what it wrote. A cas left out may leave others unseen. */
+  /**
+   * A write that nobody saw can be left out, unless something appends to what it wrote. A cas left out may leave others
+   * unseen.
+   */
   #uselessOnes(unknown: (at: number) => boolean): Uint8Array {
     const useless = Uint8Array.from(this.#accesses, ({ effect }, i) => Number(effect === 'read' && unknown(i)))
     if (this.#accesses.some(({ effect }) => effect === 'append')) return useless
@@ -67,7 +81,8 @@ class RegisterMachine implements Machine {
       if (useless[i] === 0 && (effect === 'read' || effect === 'cas')) watchers.set(seen, (watchers.get(seen) ?? 0) + 1)
     })
     // A key that was deleted or never written is seen by whoever finds the empty string, too.
-    const watched = (id: number): boolean => (watchers.get(id) ?? 0) > 0 || (id === this.#absent && (watchers.get(this.#empty) ?? 0) > 0)
+    const watched = (id: number): boolean =>
+      (watchers.get(id) ?? 0) > 0 || (id === this.#absent && (watchers.get(this.#empty) ?? 0) > 0)
     for (let changed = true; changed;) {
       changed = false
       this.#accesses.forEach(({ effect }, i) => {
@@ -87,7 +102,7 @@ class RegisterMachine implements Machine {
     if (effect === 3) return this.#append(state, this.#written[operation] as number)
     const seen = this.#seen[operation] as number
     if (seen !== state && !(state === this.#absent && seen === this.#empty)) return ILLEGAL
-    return effect === 0 ? state : this.#written[operation] as number
+    return effect === 0 ? state : (this.#written[operation] as number)
   }
 
   #append(state: number, suffix: number): number {
@@ -108,21 +123,30 @@ class RegisterMachine implements Machine {
   }
 }
 
-const expectsOf = (functions: Readonly<Record<string, Effect>>) => ({ f, input, outcome, output }: Operation): string | null => {
-  const effect = functions[f]
-  if (effect === undefined) return `one of ${Object.keys(functions).join(', ')}`
-  if (effect === 'cas' && !(isList(input) && input.length === 2) && !(outcome === 'ok' && isList(output) && output.length === 2)) {
-    return 'the value [from, to] of cas'
+const expectsOf =
+  (functions: Readonly<Record<string, Effect>>) =>
+  ({ f, input, outcome, output }: Operation): string | null => {
+    const effect = functions[f]
+    if (effect === undefined) return `one of ${Object.keys(functions).join(', ')}`
+    if (
+      effect === 'cas' &&
+      !(isList(input) && input.length === 2) &&
+      !(outcome === 'ok' && isList(output) && output.length === 2)
+    ) {
+      return 'the value [from, to] of cas'
+    }
+    if (effect === 'append' && typeof input !== 'string') return 'a string to append'
+    return null
   }
-  if (effect === 'append' && typeof input !== 'string') return 'a string to append'
-  return null
-}
 
 function registerModel(name: 'register' | 'kv', functions: Readonly<Record<string, Effect>>): Model {
   const strings = name === 'kv'
-  const accesses = (operations: readonly Operation[]): Access[] => operations.map((operation) => accessOf(functions, operation))
+  const accesses = (operations: readonly Operation[]): Access[] =>
+    operations.map((operation) => accessOf(functions, operation))
   return {
-    name, functions: Object.keys(functions), expects: expectsOf(functions),
+    name,
+    functions: Object.keys(functions),
+    expects: expectsOf(functions),
     compile: (operations, hindsight = true) => {
       const all = accesses(operations)
       const unknown = (at: number): boolean => operations[at]?.outcome === 'unknown'

@@ -1,7 +1,8 @@
 /**
- * Registers where each value is written at most once: the test of Gibbons and Korach, "Testing Shared Memories", SIAM Journal on
- * Computing 26 (4), 1997, in O(n log n). A write and the reads that saw it are a cluster; its zone lies between the earliest end and
- * the latest beginning in it. A zone whose end comes first is one in which the register must hold that value.
+ * Registers where each value is written at most once: the test of Gibbons and Korach, "Testing Shared Memories", SIAM
+ * Journal on Computing 26 (4), 1997, in O(n log n). A write and the reads that saw it are a cluster; its zone lies
+ * between the earliest end and the latest beginning in it. A zone whose end comes first is one in which the register
+ * must hold that value.
  */
 import type { Operation } from '../history'
 import { canonical } from '../values'
@@ -20,14 +21,25 @@ interface Cluster {
 const INITIAL_KEY = 'initial'
 
 /** Null where a value is written twice, written by a cas or appended: the test does not apply. */
-export function uniqueWriteShape(accesses: readonly Access[], operations: readonly Operation[], strings: boolean): boolean | null {
+export function uniqueWriteShape(
+  accesses: readonly Access[],
+  operations: readonly Operation[],
+  strings: boolean,
+): boolean | null {
   const clusters = new Map<string, Cluster>()
   const isInitial = (value: Access['seen']): boolean => value === null || (strings && value === '')
   const clusterOf = (value: Access['seen']): Cluster => {
     const key = isInitial(value) ? INITIAL_KEY : canonical(value)
     let cluster = clusters.get(key)
     if (cluster === undefined) {
-      cluster = { written: null, unknown: false, reads: 0, earliestEnd: Infinity, latestBeginning: -Infinity, earliestReadEnd: Infinity }
+      cluster = {
+        written: null,
+        unknown: false,
+        reads: 0,
+        earliestEnd: Infinity,
+        latestBeginning: -Infinity,
+        earliestReadEnd: Infinity,
+      }
       clusters.set(key, cluster)
     }
     return cluster
@@ -53,10 +65,16 @@ export function uniqueWriteShape(accesses: readonly Access[], operations: readon
 }
 
 function zonesAgree(clusters: readonly Cluster[]): boolean {
-  if (clusters.some(({ written, earliestReadEnd }) => written === null || earliestReadEnd < written.invoked)) return false
-  const held = clusters.filter(({ earliestEnd, latestBeginning }) => earliestEnd < latestBeginning).sort((a, b) => a.earliestEnd - b.earliestEnd)
+  if (clusters.some(({ written, earliestReadEnd }) => written === null || earliestReadEnd < written.invoked))
+    return false
+  const held = clusters
+    .filter(({ earliestEnd, latestBeginning }) => earliestEnd < latestBeginning)
+    .sort((a, b) => a.earliestEnd - b.earliestEnd)
   if (held.some(({ earliestEnd }, i) => i > 0 && earliestEnd < (held[i - 1] as Cluster).latestBeginning)) return false
-  /** A cluster whose operations all overlap in [latestBeginning, earliestEnd] must find a moment there at which nothing else is held. */
+  /**
+   * A cluster whose operations all overlap in [latestBeginning, earliestEnd] must find a moment there at which nothing
+   * else is held.
+   */
   return clusters.every(({ earliestEnd, latestBeginning }) => {
     if (earliestEnd < latestBeginning) return true
     const around = lastBefore(held, latestBeginning)

@@ -4,8 +4,15 @@ import type { Operation } from '../history'
 import type { Transaction } from './transaction'
 
 export type AnomalyName =
-  | 'duplicate-elements' | 'incompatible-order' | 'garbage-read' | 'internal' | 'G1a' | 'G1b' | 'lost-update'
-  | CycleName | `${CycleName}-realtime`
+  | 'duplicate-elements'
+  | 'incompatible-order'
+  | 'garbage-read'
+  | 'internal'
+  | 'G1a'
+  | 'G1b'
+  | 'lost-update'
+  | CycleName
+  | `${CycleName}-realtime`
 
 /** By the dependencies of a cycle: ww only; ww and wr; one rw; several rw of which none follows another; several rw. */
 export type CycleName = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2'
@@ -29,7 +36,9 @@ export class AnomalyList {
   add(name: AnomalyName, because: readonly string[], transactions: readonly Transaction[], isBetter = false): void {
     const known = this.#found.get(name)
     const count = (known?.count ?? 0) + 1
-    const operations = [...new Map(transactions.map(({ operation }) => [operation.index, operation])).values()].sort((a, b) => a.index - b.index)
+    const operations = [...new Map(transactions.map(({ operation }) => [operation.index, operation])).values()].sort(
+      (a, b) => a.index - b.index,
+    )
     this.#found.set(name, known === undefined || isBetter ? { name, because, operations, count } : { ...known, count })
   }
 

@@ -1,8 +1,8 @@
 /**
- * Histories of list-append transactions, judged for their isolation after Kingsbury and Alvaro, "Elle: Inferring Isolation
- * Anomalies from Experimental Observations" (PVLDB 14 (3), 2020). Since every element is appended once and reads show the whole
- * list, the order of versions is known and the graph of dependencies is exact: no anomaly means that a serial order exists that
- * explains every read and keeps real time.
+ * Histories of list-append transactions, judged for their isolation after Kingsbury and Alvaro, "Elle: Inferring
+ * Isolation Anomalies from Experimental Observations" (PVLDB 14 (3), 2020). Since every element is appended once and
+ * reads show the whole list, the order of versions is known and the graph of dependencies is exact: no anomaly means
+ * that a serial order exists that explains every read and keeps real time.
  */
 import { anyCycle, components, shortestPath } from '../cycles'
 import type { History, Operation } from '../history'
@@ -48,13 +48,28 @@ export function parseTransactions(history: History): readonly Transaction[] | Tr
 }
 
 /** Yields now and then. Judges transactions that `parseTransactions` read. */
-export function* listAppendCheck(transactions: readonly Transaction[], isolation: Isolation = 'strict-serializable'): Generator<number, TransactionReport> {
-  const count = (outcome: Operation['outcome']): number => transactions.filter(({ operation }) => operation.outcome === outcome).length
-  const report = { model: 'list-append' as const, isolation, operations: transactions.length, unknown: count('unknown'), failed: count('fail') }
+export function* listAppendCheck(
+  transactions: readonly Transaction[],
+  isolation: Isolation = 'strict-serializable',
+): Generator<number, TransactionReport> {
+  const count = (outcome: Operation['outcome']): number =>
+    transactions.filter(({ operation }) => operation.outcome === outcome).length
+  const report = {
+    model: 'list-append' as const,
+    isolation,
+    operations: transactions.length,
+    unknown: count('unknown'),
+    failed: count('fail'),
+  }
   const writers = writersOf(transactions)
   if (writers.twice !== null) {
     const { key, element } = writers.twice
-    return { ...report, verdict: 'inconclusive', anomalies: [], reason: `${element} was appended to ${key} more than once: who wrote what was read cannot be told` }
+    return {
+      ...report,
+      verdict: 'inconclusive',
+      anomalies: [],
+      reason: `${element} was appended to ${key} more than once: who wrote what was read cannot be told`,
+    }
   }
   const found = new AnomalyList()
   yield transactions.length
@@ -64,7 +79,8 @@ export function* listAppendCheck(transactions: readonly Transaction[], isolation
   yield transactions.length
   // A transaction of unknown outcome whose element was read did commit.
   const seen = new Set<Transaction>()
-  for (const [key, { list }] of reads.longest) for (const element of list) seen.add(writers.of(key, element) as Transaction)
+  for (const [key, { list }] of reads.longest)
+    for (const element of list) seen.add(writers.of(key, element) as Transaction)
   const committed = (transaction: Transaction): boolean =>
     transaction.operation.outcome === 'ok' || (transaction.operation.outcome === 'unknown' && seen.has(transaction))
   const graph = dependencyGraph(transactions, versionsOf(transactions, reads, committed), writers, committed)
@@ -72,7 +88,8 @@ export function* listAppendCheck(transactions: readonly Transaction[], isolation
   const isStrict = isolation === 'strict-serializable'
   const allowsSkew = isolation === 'snapshot-isolation'
   for (const realTime of isStrict ? [false, true] : [false]) {
-    for (const cycle of CYCLES) if (!allowsSkew || cycle.antidependencies < 2) yield* findCycles(cycle, realTime, graph, transactions, found)
+    for (const cycle of CYCLES)
+      if (!allowsSkew || cycle.antidependencies < 2) yield* findCycles(cycle, realTime, graph, transactions, found)
   }
   // Names are given to short cycles that were looked for; that there is a cycle at all decides.
   if (!CYCLES.some(({ name }) => found.has(name) || found.has(`${name}-realtime`))) {
@@ -84,8 +101,24 @@ export function* listAppendCheck(transactions: readonly Transaction[], isolation
   return { ...report, verdict: anomalies.length === 0 ? 'linearizable' : 'not-linearizable', anomalies, reason: null }
 }
 
-const ORDER: readonly string[] = ['garbage-read', 'duplicate-elements', 'incompatible-order', 'internal', 'G0', 'G1a', 'G1b', 'G1c', 'lost-update', 'G-single', 'G-nonadjacent', 'G2',
-  'G0-realtime', 'G1c-realtime', 'G-single-realtime', 'G2-realtime']
+const ORDER: readonly string[] = [
+  'garbage-read',
+  'duplicate-elements',
+  'incompatible-order',
+  'internal',
+  'G0',
+  'G1a',
+  'G1b',
+  'G1c',
+  'lost-update',
+  'G-single',
+  'G-nonadjacent',
+  'G2',
+  'G0-realtime',
+  'G1c-realtime',
+  'G-single-realtime',
+  'G2-realtime',
+]
 
 interface CycleKind {
   readonly name: CycleName
@@ -95,11 +128,19 @@ interface CycleKind {
 }
 
 const CYCLES: readonly CycleKind[] = [
-  { name: 'G0', kinds: ['ww'], antidependencies: 0 }, { name: 'G1c', kinds: ['ww', 'wr'], antidependencies: 0 },
-  { name: 'G-single', kinds: ['ww', 'wr', 'rw'], antidependencies: 1 }, { name: 'G2', kinds: ['ww', 'wr', 'rw'], antidependencies: 2 },
+  { name: 'G0', kinds: ['ww'], antidependencies: 0 },
+  { name: 'G1c', kinds: ['ww', 'wr'], antidependencies: 0 },
+  { name: 'G-single', kinds: ['ww', 'wr', 'rw'], antidependencies: 1 },
+  { name: 'G2', kinds: ['ww', 'wr', 'rw'], antidependencies: 2 },
 ]
 
-function* findCycles(kind: CycleKind, realTime: boolean, graph: Graph, transactions: readonly Transaction[], found: AnomalyList): Generator<number, void> {
+function* findCycles(
+  kind: CycleKind,
+  realTime: boolean,
+  graph: Graph,
+  transactions: readonly Transaction[],
+  found: AnomalyList,
+): Generator<number, void> {
   const allowed = new Set<DependencyKind>(realTime ? [...kind.kinds, 'realtime'] : kind.kinds)
   for (const members of components(graph, (each) => allowed.has(each))) {
     yield members.length
@@ -114,12 +155,24 @@ function* findCycles(kind: CycleKind, realTime: boolean, graph: Graph, transacti
   }
 }
 
-/** A cycle through `start` with as many anti-dependencies as the kind has, and with an edge of real time where that is asked for. */
-function cycleFrom(start: number, { name, antidependencies }: CycleKind, realTime: boolean, graph: Graph, within: ReadonlySet<number>, allowed: ReadonlySet<DependencyKind>): Dependency[] | null {
+/**
+ * A cycle through `start` with as many anti-dependencies as the kind has, and with an edge of real time where that is
+ * asked for.
+ */
+function cycleFrom(
+  start: number,
+  { name, antidependencies }: CycleKind,
+  realTime: boolean,
+  graph: Graph,
+  within: ReadonlySet<number>,
+  allowed: ReadonlySet<DependencyKind>,
+): Dependency[] | null {
   const isFit = (cycle: Dependency[] | null): cycle is Dependency[] => {
     if (cycle === null || cycle.some(({ kind }) => kind === 'realtime') !== realTime) return false
     const count = cycle.filter(({ kind }) => kind === 'rw').length
-    return antidependencies === 2 ? count >= 2 : count === antidependencies && (name !== 'G1c' || cycle.some(({ kind }) => kind === 'wr'))
+    return antidependencies === 2
+      ? count >= 2
+      : count === antidependencies && (name !== 'G1c' || cycle.some(({ kind }) => kind === 'wr'))
   }
   if (antidependencies === 0) {
     const cycle = shortestPath(graph, start, start, within, (kind) => allowed.has(kind))
@@ -129,7 +182,13 @@ function cycleFrom(start: number, { name, antidependencies }: CycleKind, realTim
   for (const edge of graph[start] ?? []) {
     const opens = antidependencies > 0 ? edge.kind === 'rw' : realTime ? edge.kind === 'realtime' : edge.kind === 'wr'
     if (!opens || !within.has(edge.to)) continue
-    const back = shortestPath(graph, edge.to, start, within, (kind) => allowed.has(kind) && (antidependencies !== 1 || kind !== 'rw'))
+    const back = shortestPath(
+      graph,
+      edge.to,
+      start,
+      within,
+      (kind) => allowed.has(kind) && (antidependencies !== 1 || kind !== 'rw'),
+    )
     const cycle = back === null ? null : [edge, ...back]
     if (isFit(cycle) && (best === null || cycle.length < best.length)) best = cycle
   }
@@ -137,41 +196,71 @@ function cycleFrom(start: number, { name, antidependencies }: CycleKind, realTim
 }
 
 /**
- * A cycle in which no anti-dependency follows another, which snapshot isolation forbids (Cerone and Gotsman 2016). Each transaction is two nodes: an
- * anti-dependency leads to the odd one, and none leaves it. So a write skew hides nothing. Who appends to a key without seeing another append of it
- * must have been the first of the two, even if no read shows their order.
+ * A cycle in which no anti-dependency follows another, which snapshot isolation forbids (Cerone and Gotsman 2016). Each
+ * transaction is two nodes: an anti-dependency leads to the odd one, and none leaves it. So a write skew hides nothing.
+ * Who appends to a key without seeing another append of it must have been the first of the two, even if no read shows
+ * their order.
  */
 function snapshotCycle(graph: Graph, transactions: readonly Transaction[]): Dependency[] | null {
-  const appends = ({ from, key }: Dependency): boolean => transactions[from]?.steps.some((step) => step.kind === 'append' && step.key === key) === true
+  const appends = ({ from, key }: Dependency): boolean =>
+    transactions[from]?.steps.some((step) => step.kind === 'append' && step.key === key) === true
   const doubled = graph.flatMap((edges, at) => {
-    const all = edges.map((edge): Dependency => (edge.kind === 'rw' && !appends(edge) ? { ...edge, from: 2 * at, to: 2 * edge.to + 1 } : { ...edge, from: 2 * at, to: 2 * edge.to }))
+    const all = edges.map((edge): Dependency =>
+      edge.kind === 'rw' && !appends(edge)
+        ? { ...edge, from: 2 * at, to: 2 * edge.to + 1 }
+        : { ...edge, from: 2 * at, to: 2 * edge.to },
+    )
     return [all, all.filter(({ to }) => to % 2 === 0).map((edge) => ({ ...edge, from: 2 * at + 1 }))]
   })
   return anyCycle(doubled)?.map((edge) => ({ ...edge, from: edge.from >> 1, to: edge.to >> 1 })) ?? null
 }
 
-function noteAny(cycle: readonly Dependency[], allowsSkew: boolean, transactions: readonly Transaction[], found: AnomalyList): void {
+function noteAny(
+  cycle: readonly Dependency[],
+  allowsSkew: boolean,
+  transactions: readonly Transaction[],
+  found: AnomalyList,
+): void {
   const count = (kind: DependencyKind): number => cycle.filter((edge) => edge.kind === kind).length
   const name = count('rw') === 0 ? (count('wr') > 0 ? 'G1c' : 'G0') : count('rw') === 1 ? 'G-single' : 'G2'
-  note(name === 'G2' && allowsSkew ? (cycle.length === 2 ? 'G-single' : 'G-nonadjacent') : name, count('realtime') > 0, cycle, transactions, found)
+  note(
+    name === 'G2' && allowsSkew ? (cycle.length === 2 ? 'G-single' : 'G-nonadjacent') : name,
+    count('realtime') > 0,
+    cycle,
+    transactions,
+    found,
+  )
 }
 
-function note(name: CycleName, realTime: boolean, cycle: readonly Dependency[], transactions: readonly Transaction[], found: AnomalyList): void {
+function note(
+  name: CycleName,
+  realTime: boolean,
+  cycle: readonly Dependency[],
+  transactions: readonly Transaction[],
+  found: AnomalyList,
+): void {
   const of = (at: number): Transaction => transactions[at] as Transaction
   const members = cycle.map(({ from }) => of(from))
   const because = cycle.map((edge) => sentence(edge, of))
-  const kinds = cycle.map(({ kind }) => kind).sort().join(' ')
+  const kinds = cycle
+    .map(({ kind }) => kind)
+    .sort()
+    .join(' ')
   if (kinds === 'rw ww' && cycle[0]?.key === cycle[1]?.key) found.add('lost-update', because, members)
-  const full = realTime ? `${name}-realtime` as const : name
+  const full = realTime ? (`${name}-realtime` as const) : name
   found.add(full, because, members, because.length < found.stepsOf(full))
 }
 
 function sentence({ from, to, kind, key, element }: Dependency, of: (at: number) => Transaction): string {
   const [first, second] = [named(of(from)), named(of(to))]
   switch (kind) {
-    case 'ww': return `${first} before ${second}, which appended ${element} to ${key} after it`
-    case 'wr': return `${first} before ${second}, which read its ${element} in ${key}`
-    case 'rw': return `${first} before ${second}, whose ${element} it did not see in ${key}`
-    case 'realtime': return `${first} before ${second}, which began after it had ended`
+    case 'ww':
+      return `${first} before ${second}, which appended ${element} to ${key} after it`
+    case 'wr':
+      return `${first} before ${second}, which read its ${element} in ${key}`
+    case 'rw':
+      return `${first} before ${second}, whose ${element} it did not see in ${key}`
+    case 'realtime':
+      return `${first} before ${second}, which began after it had ended`
   }
 }

@@ -30,11 +30,16 @@ function stepOf(value: Value, known: boolean): Append | Read | string {
   if (!isList(value) || value.length < 2) return 'each micro-operation to be ["append", key, value] or ["r", key, list]'
   const [name, key, argument] = value as readonly [Value, Value, Value?]
   if (typeof name !== 'string') return 'a micro-operation to begin with "append" or "r"'
-  if (APPEND.includes(name)) return argument === undefined ? '["append", key, value]' : { kind: 'append', key: canonical(key), element: canonical(argument) }
+  if (APPEND.includes(name))
+    return argument === undefined
+      ? '["append", key, value]'
+      : { kind: 'append', key: canonical(key), element: canonical(argument) }
   if (!READ.includes(name)) return 'a micro-operation to begin with "append" or "r"'
   if (!known) return { kind: 'read', key: canonical(key), list: null }
   if (argument === null || argument === undefined) return { kind: 'read', key: canonical(key), list: [] }
-  return isList(argument) ? { kind: 'read', key: canonical(key), list: argument.map(canonical) } : 'a read to answer a list or null'
+  return isList(argument)
+    ? { kind: 'read', key: canonical(key), list: argument.map(canonical) }
+    : 'a read to answer a list or null'
 }
 
 /** What the operation did, or what was expected of it. */
@@ -43,7 +48,8 @@ export function transactionOf(operation: Operation, at: number): Transaction | s
   if (f !== 'txn') return 'the operation txn'
   const known = outcome === 'ok' && isList(output)
   const list = known ? output : input
-  if (outcome === 'ok' && !known) return 'the completion of a transaction to repeat its micro-operations with what was read'
+  if (outcome === 'ok' && !known)
+    return 'the completion of a transaction to repeat its micro-operations with what was read'
   if (!isList(list)) return 'a list of micro-operations'
   const steps: (Append | Read)[] = []
   for (const each of list) {
@@ -60,7 +66,8 @@ export function externalReads({ steps }: Transaction): { key: string; list: read
   const reads: { key: string; list: readonly string[] }[] = []
   for (const step of steps) {
     if (step.kind === 'append') appended.set(step.key, (appended.get(step.key) ?? 0) + 1)
-    else if (step.list !== null) reads.push({ key: step.key, list: step.list.slice(0, step.list.length - (appended.get(step.key) ?? 0)) })
+    else if (step.list !== null)
+      reads.push({ key: step.key, list: step.list.slice(0, step.list.length - (appended.get(step.key) ?? 0)) })
   }
   return reads
 }

@@ -41,42 +41,52 @@ export const SHARD_SENTENCES = {
 } as const
 
 export const SHARDS_IN_ENGLISH = {
-  'shards.lost': 'Group {groups} ({slots} of {total} slots) has lost its majority. | Groups {groups} ({slots} of {total} slots) have lost their majority.',
-  'shards.leaderless': 'Group {groups} ({slots} of {total} slots) has no leader. | Groups {groups} ({slots} of {total} slots) have no leader.',
-  'shards.unknown': 'The state of group {groups} ({slots} of {total} slots) is not known. | The state of groups {groups} ({slots} of {total} slots) is not known.',
+  'shards.lost':
+    'Group {groups} ({slots} of {total} slots) has lost its majority. | Groups {groups} ({slots} of {total} slots) have lost their majority.',
+  'shards.leaderless':
+    'Group {groups} ({slots} of {total} slots) has no leader. | Groups {groups} ({slots} of {total} slots) have no leader.',
+  'shards.unknown':
+    'The state of group {groups} ({slots} of {total} slots) is not known. | The state of groups {groups} ({slots} of {total} slots) is not known.',
   'shards.starting': 'Group {groups} is starting. | Groups {groups} are starting.',
   'shards.moving': 'A move of {count} slot is under way. | A move of {count} slots is under way.',
   'shards.configuration.spare': 'The configuration group can lose {canLose}.',
   'shards.configuration.edge': 'The configuration group cannot lose another member.',
-  'shards.configuration.lost': 'The configuration group has no quorum, which costs only locks and changes of the table.',
+  'shards.configuration.lost':
+    'The configuration group has no quorum, which costs only locks and changes of the table.',
   'shards.configuration.unknown': 'The state of the configuration group is not known.',
   'shards.configuration.says': 'Configuration group: {groupKey}',
   'shards.waits.configuration': 'the configuration group',
   'shards.waits.group': 'group {group}',
   'shards.waits.transaction': 'transaction {transaction}',
   'shards.waits.key': 'the value that its undo expects in {name}',
-  'shards.taken-back': 'The move of {count} slot from group {from} to group {to} was taken back: {whyKey}. | The move of {count} slots from group {from} to group {to} was taken back: {whyKey}.',
+  'shards.taken-back':
+    'The move of {count} slot from group {from} to group {to} was taken back: {whyKey}. | The move of {count} slots from group {from} to group {to} was taken back: {whyKey}.',
   'shards.failure.cancelled': 'it was cancelled',
   'shards.failure.no-space': 'the disk of the target is full',
   'shards.failure.too-fast': 'keys changed faster than they were copied',
   'shards.failure.differs': 'the copy differed from its source',
   'shards.failure.group-lost': 'one of the two groups was lost',
-  'issue.transaction-in-doubt': '{count} transaction is in doubt and waits for group {group}. | {count} transactions are in doubt; the first waits for group {group}.',
+  'issue.transaction-in-doubt':
+    '{count} transaction is in doubt and waits for group {group}. | {count} transactions are in doubt; the first waits for group {group}.',
   'issue.saga-stuck': 'A saga ({id}) waits for {waitsKey}. | {count} sagas wait; the first ({id}) for {waitsKey}.',
-  'issue.move-waits': 'The move of {count} slot from group {from} to group {to} waits for {waitsKey}. | The move of {count} slots from group {from} to group {to} waits for {waitsKey}.',
+  'issue.move-waits':
+    'The move of {count} slot from group {from} to group {to} waits for {waitsKey}. | The move of {count} slots from group {from} to group {to} waits for {waitsKey}.',
   'issue.group-over-bound': 'Group {group} has {slots} slots; the bound is {limit}.',
   'cause.group-stopped': 'A group that is needed has lost its majority or its leader, or cannot be reached.',
   'cause.undecided': 'Its client ended during the commit, or the groups do not hear each other.',
   'cause.undo-refused': 'Another client changed the key after the step was done.',
   'cause.move-failed': 'The move could not be finished. The slots stay with their old group, and nothing is lost.',
   'cause.uneven': 'Slots were moved by hand, or a move was cancelled.',
-  'advice.restore-group': 'Bring back a majority of that group. What waits then goes on by itself; delete nothing by hand.',
-  'advice.await-coordinator': 'Wait: the coordinator ends it by itself. If it stays, check the links between the members.',
+  'advice.restore-group':
+    'Bring back a majority of that group. What waits then goes on by itself; delete nothing by hand.',
+  'advice.await-coordinator':
+    'Wait: the coordinator ends it by itself. If it stays, check the links between the members.',
   'advice.allow-undo': 'Give the key the value that the undo expects. The saga then goes on by itself.',
   'advice.continue-move': 'Remove the reason, then continue on the page Shards.',
   'advice.balance': 'Balance the groups on the page Shards.',
   'event.group-added': 'Group {group} was added.',
   'event.group-removed': 'Group {group} was removed.',
   'event.moves-planned': '{count} slot begins to move. | {count} slots begin to move.',
-  'event.moved': '{count} slot has moved from group {from} to group {to}. | {count} slots have moved from group {from} to group {to}.',
+  'event.moved':
+    '{count} slot has moved from group {from} to group {to}. | {count} slots have moved from group {from} to group {to}.',
 } satisfies Readonly<Record<keyof typeof SHARD_SENTENCES, string>>

@@ -1,15 +1,41 @@
 /** A sharded cluster of four groups on five nodes, made up for tests. */
-import type { ClusterMoment, GroupObservation, MoveProgress, Reachability, ShardEntry, ShardObservation, ShardTable } from '../../observation'
+import type {
+  ClusterMoment,
+  GroupObservation,
+  MoveProgress,
+  Reachability,
+  ShardEntry,
+  ShardObservation,
+  ShardTable,
+} from '../../observation'
 import { answered, expecting, momentOf, NOW, silent } from '../cluster.fixture'
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']
 
-export const entry = (id: number, slots: string, members: readonly string[]): ShardEntry =>
-  ({ id, slots, version: 1, founders: members, members, wanted: members, preferredLeader: members[0] ?? '', isLeaving: false })
+export const entry = (id: number, slots: string, members: readonly string[]): ShardEntry => ({
+  id,
+  slots,
+  version: 1,
+  founders: members,
+  members,
+  wanted: members,
+  preferredLeader: members[0] ?? '',
+  isLeaving: false,
+})
 
 export const SHOP: ShardTable = {
-  version: 1, commit: 'two-phase', nextGroupId: 5, nextMoveId: 1, plan: { id: 0, kind: 'create', added: null, removed: null }, moves: [],
-  groups: [entry(1, '0-239', ['n1', 'n2', 'n3']), entry(2, '240-521', ['n2', 'n4', 'n5']), entry(3, '522-771', ['n3', 'n4', 'n5']), entry(4, '772-1023', ['n5', 'n1', 'n3'])],
+  version: 1,
+  commit: 'two-phase',
+  nextGroupId: 5,
+  nextMoveId: 1,
+  plan: { id: 0, kind: 'create', added: null, removed: null },
+  moves: [],
+  groups: [
+    entry(1, '0-239', ['n1', 'n2', 'n3']),
+    entry(2, '240-521', ['n2', 'n4', 'n5']),
+    entry(3, '522-771', ['n3', 'n4', 'n5']),
+    entry(4, '772-1023', ['n5', 'n1', 'n3']),
+  ],
 }
 
 export interface Story {
@@ -25,19 +51,67 @@ export interface Story {
 }
 
 /** The first member that runs leads each group that has a majority. */
-export function shop({ table = SHOP, progress = [], down = [], how = 'ended', deciders = NODES, says = {}, laterMs = 0 }: Story = {}): ClusterMoment {
+export function shop({
+  table = SHOP,
+  progress = [],
+  down = [],
+  how = 'ended',
+  deciders = NODES,
+  says = {},
+  laterMs = 0,
+}: Story = {}): ClusterMoment {
   const atMs = NOW + laterMs
-  const wordOf = (nodeId: string, groupId: string, voters: readonly string[], learners: readonly string[], more: Partial<GroupObservation>): GroupObservation[] => {
+  const wordOf = (
+    nodeId: string,
+    groupId: string,
+    voters: readonly string[],
+    learners: readonly string[],
+    more: Partial<GroupObservation>,
+  ): GroupObservation[] => {
     const running = voters.filter((id) => !down.includes(id))
     const leader = 2 * running.length > voters.length ? (running[0] ?? null) : null
     const role = leader === nodeId ? 'leader' : voters.includes(nodeId) ? 'follower' : 'learner'
-    return answered(nodeId, { groupId, voters, learners, leader, role, term: 2 + voters.indexOf(leader ?? '') }).groups.map((word) => ({ ...word, ...more }))
+    return answered(nodeId, {
+      groupId,
+      voters,
+      learners,
+      leader,
+      role,
+      term: 2 + voters.indexOf(leader ?? ''),
+    }).groups.map((word) => ({ ...word, ...more }))
   }
   const groupsOf = (nodeId: string): GroupObservation[] => [
-    ...wordOf(nodeId, 'configuration', deciders, NODES.filter((id) => !deciders.includes(id)), { kind: 'meta', placement: { table, progress } }),
-    ...table.groups.filter(({ members }) => members.includes(nodeId)).flatMap(({ id, members, slots }) => wordOf(nodeId, String(id), members, [], {
-      kind: 'shard', shard: { slots, keys: 100 * id, bytes: 25_600 * id, writesPerSecond: 10, prepared: [], preparedCount: 0, lastWaitedMs: null, sagas: [], ...says[id] },
-    })),
+    ...wordOf(
+      nodeId,
+      'configuration',
+      deciders,
+      NODES.filter((id) => !deciders.includes(id)),
+      { kind: 'meta', placement: { table, progress } },
+    ),
+    ...table.groups
+      .filter(({ members }) => members.includes(nodeId))
+      .flatMap(({ id, members, slots }) =>
+        wordOf(nodeId, String(id), members, [], {
+          kind: 'shard',
+          shard: {
+            slots,
+            keys: 100 * id,
+            bytes: 25_600 * id,
+            writesPerSecond: 10,
+            prepared: [],
+            preparedCount: 0,
+            lastWaitedMs: null,
+            sagas: [],
+            ...says[id],
+          },
+        }),
+      ),
   ]
-  return momentOf(NODES.map((id) => (down.includes(id) ? silent(id, how, atMs) : { ...answered(id, { atMs }), groups: groupsOf(id) })), expecting(NODES), atMs)
+  return momentOf(
+    NODES.map((id) =>
+      down.includes(id) ? silent(id, how, atMs) : { ...answered(id, { atMs }), groups: groupsOf(id) },
+    ),
+    expecting(NODES),
+    atMs,
+  )
 }

@@ -1,15 +1,37 @@
 /** What is derived for a sharded cluster. It is plain data, so that a simulated moment can be drawn like a real one. */
-import type { Measured, Move, MoveProgress, Role, SagaBrief, SagaCounts, ShardTable, SlotRanges } from '../../observation'
+import type {
+  Measured,
+  Move,
+  MoveProgress,
+  Role,
+  SagaBrief,
+  SagaCounts,
+  ShardTable,
+  SlotRanges,
+} from '../../observation'
 
-/** going: takes writes · lost: too few members answer · leaderless: enough answer, and agree on no leader · empty: has no slots, and is being founded or ends. */
+/**
+ * going: takes writes · lost: too few members answer · leaderless: enough answer, and agree on no leader · empty: has
+ * no slots, and is being founded or ends.
+ */
 export type ShardCondition = 'going' | 'lost' | 'leaderless' | 'starting' | 'stopped' | 'unknown' | 'empty'
 
 export interface GroupStanding {
   readonly state: ShardCondition
   readonly leaderId: string | null
   /** `canLose` is negative without a quorum. Null if the group is empty. */
-  readonly margin: { readonly voters: number; readonly answering: number; readonly needed: number; readonly canLose: number | null } | null
-  readonly members: readonly { readonly nodeId: string; readonly name: string; readonly role: Measured<Role>; readonly agrees: boolean }[]
+  readonly margin: {
+    readonly voters: number
+    readonly answering: number
+    readonly needed: number
+    readonly canLose: number | null
+  } | null
+  readonly members: readonly {
+    readonly nodeId: string
+    readonly name: string
+    readonly role: Measured<Role>
+    readonly agrees: boolean
+  }[]
 }
 
 export interface ShardGroup extends GroupStanding {

@@ -1,17 +1,35 @@
-/** What an operation does to a key. The asked member decides on the change once; applying it cannot fail, and changes that had not seen each other commute. */
+/**
+ * What an operation does to a key. The asked member decides on the change once; applying it cannot fail, and changes
+ * that had not seen each other commute.
+ */
 import { ByteWriter, type ByteReader } from '../../base'
 import { covers, EMPTY_VECTOR, join, readVector, withDot, writeVector, type Vector } from '../../clock'
 import {
-  ELEMENT_BYTES_MAX, readInteger, readOptional, SET_ELEMENTS_MAX, versionOf, writeInteger, writeOptional, type Operation, type Origin, type Version,
+  ELEMENT_BYTES_MAX,
+  readInteger,
+  readOptional,
+  SET_ELEMENTS_MAX,
+  versionOf,
+  writeInteger,
+  writeOptional,
+  type Operation,
+  type Origin,
+  type Version,
 } from '../../statemachine'
 import { openContext } from './context'
 import { byDot, isIn, nameOf, sumOf, withinSafe, type KeyRules, type KeyState } from './key-state'
 
-/** A member takes no write that grows a key beyond these. Members that cannot hear each other may each fill a key this far. */
+/**
+ * A member takes no write that grows a key beyond these. Members that cannot hear each other may each fill a key this
+ * far.
+ */
 export const SIBLINGS_MAX = 32
 export const SIBLINGS_BYTES_MAX = 512 * 1024
 
-export type StoreOperation = Extract<Operation, { kind: 'put' | 'delete' | 'replace' | 'add' | 'set-add' | 'set-remove' }>
+export type StoreOperation = Extract<
+  Operation,
+  { kind: 'put' | 'delete' | 'replace' | 'add' | 'set-add' | 'set-remove' }
+>
 
 export type Change =
   /** Replaces the versions that `seen` covers; null: all that the writer held. */
@@ -21,20 +39,30 @@ export type Change =
 
 type Refusal = 'bad-context' | 'limit-reached'
 
-export const nameChanged = ({ kind, key }: StoreOperation): string => nameOf(kind === 'add' ? 'counter' : kind === 'set-add' || kind === 'set-remove' ? 'set' : 'register', key)
+export const nameChanged = ({ kind, key }: StoreOperation): string =>
+  nameOf(kind === 'add' ? 'counter' : kind === 'set-add' || kind === 'set-remove' ? 'set' : 'register', key)
 
 /** Decides what `writer` does with an operation on a key in this state. */
-export function changeOf(state: KeyState, operation: StoreOperation, writer: string, rules: KeyRules): Change | Refusal {
+export function changeOf(
+  state: KeyState,
+  operation: StoreOperation,
+  writer: string,
+  rules: KeyRules,
+): Change | Refusal {
   switch (operation.kind) {
-    case 'put': return writeOf(state, operation.value, EMPTY_VECTOR, rules)
-    case 'delete': return writeOf(state, null, null, rules)
+    case 'put':
+      return writeOf(state, operation.value, EMPTY_VECTOR, rules)
+    case 'delete':
+      return writeOf(state, null, null, rules)
     case 'replace': {
       if (operation.context === null) return writeOf(state, operation.value, null, rules)
       const seen = openContext(operation.context, operation.key, rules.lineage)
       return seen === null ? 'bad-context' : writeOf(state, operation.value, seen, rules)
     }
     case 'add': {
-      const fits = [sumOf(state.versions), shareOf(state, writer)].every((sum) => Number.isSafeInteger(sum + operation.delta))
+      const fits = [sumOf(state.versions), shareOf(state, writer)].every((sum) =>
+        Number.isSafeInteger(sum + operation.delta),
+      )
       return fits ? { kind: 'add', delta: operation.delta } : 'limit-reached'
     }
     case 'set-add':
@@ -46,25 +74,45 @@ export function changeOf(state: KeyState, operation: StoreOperation, writer: str
   }
 }
 
-function writeOf(state: KeyState, value: Uint8Array | null, seen: Vector | null, { conflicts }: KeyRules): Change | Refusal {
+function writeOf(
+  state: KeyState,
+  value: Uint8Array | null,
+  seen: Vector | null,
+  { conflicts }: KeyRules,
+): Change | Refusal {
   if (seen === null) return { kind: 'write', value, seen }
-  if (conflicts === 'last-write') return { kind: 'write', value, seen: seen.size === 0 ? null : join(state.context, seen) }
+  if (conflicts === 'last-write')
+    return { kind: 'write', value, seen: seen.size === 0 ? null : join(state.context, seen) }
   const beside = state.versions.filter((version) => version.value !== null && !covers(seen, version.dot))
   const isTooMany = beside.length >= Math.max(SIBLINGS_MAX, state.versions.length)
-  const isTooLarge = beside.length > 0 && bytesOf(beside) + (value?.length ?? 0) > Math.max(SIBLINGS_BYTES_MAX, bytesOf(state.versions))
+  const isTooLarge =
+    beside.length > 0 && bytesOf(beside) + (value?.length ?? 0) > Math.max(SIBLINGS_BYTES_MAX, bytesOf(state.versions))
   return isTooMany || isTooLarge ? 'limit-reached' : { kind: 'write', value, seen }
 }
 
-const bytesOf = (versions: readonly Version[]): number => versions.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
+const bytesOf = (versions: readonly Version[]): number =>
+  versions.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
 
-const shareOf = ({ versions }: KeyState, writer: string): number => sumOf(versions.filter(({ dot }) => dot.writer === writer))
-const isElement = ({ value }: Version, element: Uint8Array): boolean => value?.length === element.length && value.every((byte, i) => byte === element[i])
-export const hasElement = ({ versions }: KeyState, element: Uint8Array): boolean => versions.some((version) => isElement(version, element))
+const shareOf = ({ versions }: KeyState, writer: string): number =>
+  sumOf(versions.filter(({ dot }) => dot.writer === writer))
+const isElement = ({ value }: Version, element: Uint8Array): boolean =>
+  value?.length === element.length && value.every((byte, i) => byte === element[i])
+export const hasElement = ({ versions }: KeyState, element: Uint8Array): boolean =>
+  versions.some((version) => isElement(version, element))
 
-/** Applies a change. `state` has seen every earlier write of the same writer to this key. `past`: what the writer had applied. */
+/**
+ * Applies a change. `state` has seen every earlier write of the same writer to this key. `past`: what the writer had
+ * applied.
+ */
 export function changed(state: KeyState, change: Change, origin: Origin, past: Vector = state.context): KeyState {
   const versions = state.versions.filter((version) => !isReplaced(version, change, origin, past))
-  if (change.kind === 'add') versions.push(versionOf(origin, writeInteger(new ByteWriter(), withinSafe(shareOf(state, origin.dot.writer) + change.delta)).bytes))
+  if (change.kind === 'add')
+    versions.push(
+      versionOf(
+        origin,
+        writeInteger(new ByteWriter(), withinSafe(shareOf(state, origin.dot.writer) + change.delta)).bytes,
+      ),
+    )
   // A copy: the value is a view of a frame that would otherwise stay in memory.
   else if (change.kind !== 'set-remove') versions.push(versionOf(origin, change.value && new Uint8Array(change.value)))
   const context = change.kind === 'write' && change.seen ? join(state.context, change.seen) : state.context
@@ -74,10 +122,13 @@ export function changed(state: KeyState, change: Change, origin: Origin, past: V
 function isReplaced(version: Version, change: Change, origin: Origin, past: Vector): boolean {
   switch (change.kind) {
     // An earlier deletion is no sibling of a new value.
-    case 'write': return covers(change.seen ?? past, version.dot) || (version.value === null && covers(past, version.dot))
-    case 'add': return version.dot.writer === origin.dot.writer
+    case 'write':
+      return covers(change.seen ?? past, version.dot) || (version.value === null && covers(past, version.dot))
+    case 'add':
+      return version.dot.writer === origin.dot.writer
     case 'set-add':
-    case 'set-remove': return isElement(version, change.value) && covers(past, version.dot)
+    case 'set-remove':
+      return isElement(version, change.value) && covers(past, version.dot)
   }
 }
 

@@ -1,15 +1,30 @@
-/** The conflicts that one member has seen: all that are open, and the latest that were settled. They are no part of the replicated state. */
+/**
+ * The conflicts that one member has seen: all that are open, and the latest that were settled. They are no part of the
+ * replicated state.
+ */
 import { ByteWriter, type ByteReader } from '../../base'
 import { covers } from '../../clock'
 import { CONFLICTS_TOLD, PROBE_PREFIX, type ConflictBrief, type StoreObservation } from '../../observation'
-import { LIST_BYTES_MAX, readConflict, writeConflict, type Conflict, type Excerpt, type Reply, type Version } from '../../statemachine'
+import {
+  LIST_BYTES_MAX,
+  readConflict,
+  writeConflict,
+  type Conflict,
+  type Excerpt,
+  type Reply,
+  type Version,
+} from '../../statemachine'
 import { lastWrite, shown, type ConflictPolicy, type KeyState } from './key-state'
 
 /** How many settled conflicts are kept; of each key only the latest. */
 export const SETTLED_MAX = 200
 const EXCERPT_BYTES_MAX = 256
 
-const excerptOf = (version: Version): Excerpt => ({ ...version, value: version.value?.slice(0, EXCERPT_BYTES_MAX) ?? null, bytes: version.value?.length ?? 0 })
+const excerptOf = (version: Version): Excerpt => ({
+  ...version,
+  value: version.value?.slice(0, EXCERPT_BYTES_MAX) ?? null,
+  bytes: version.value?.length ?? 0,
+})
 
 export class Conflicts {
   /** By key, the oldest first. */
@@ -34,10 +49,23 @@ export class Conflicts {
     this.open.delete(key)
     const winner = lastWrite(versions)
     if (!winner || key.startsWith(PROBE_PREFIX)) return
-    if (open) this.#settle({ key, outcome: 'joined', sinceMs: open.sinceMs, versions: open.versions.map(excerptOf), winner: excerptOf(winner) })
+    if (open)
+      this.#settle({
+        key,
+        outcome: 'joined',
+        sinceMs: open.sinceMs,
+        versions: open.versions.map(excerptOf),
+        winner: excerptOf(winner),
+      })
     else if (versions.some(({ value }) => value !== null) && versions.some(({ dot }) => !covers(before.context, dot))) {
       const isTie = versions.some((version) => version !== winner && version.stamp === winner.stamp)
-      this.#settle({ key, outcome: isTie ? 'higher-name' : 'later-stamp', sinceMs: nowMs, versions: versions.map(excerptOf), winner: excerptOf(winner) })
+      this.#settle({
+        key,
+        outcome: isTie ? 'higher-name' : 'later-stamp',
+        sinceMs: nowMs,
+        versions: versions.map(excerptOf),
+        winner: excerptOf(winner),
+      })
     }
   }
 
@@ -52,22 +80,39 @@ export class Conflicts {
   list(prefix: string, limit: number): Reply {
     const open = [...this.open].filter(([key]) => key.startsWith(prefix))
     const settled = [...this.settled.values()].filter(({ key }) => key.startsWith(prefix)).reverse()
-    const waiting = fitting(open, limit, ([key, { sinceMs, versions }]) => ({ key, outcome: 'open', sinceMs, versions: versions.map(excerptOf), winner: null }))
-    return { kind: 'conflicts', conflicts: [...waiting, ...fitting(settled, limit, (conflict) => conflict)], open: open.length, settled: settled.length }
+    const waiting = fitting(open, limit, ([key, { sinceMs, versions }]) => ({
+      key,
+      outcome: 'open',
+      sinceMs,
+      versions: versions.map(excerptOf),
+      winner: null,
+    }))
+    return {
+      kind: 'conflicts',
+      conflicts: [...waiting, ...fitting(settled, limit, (conflict) => conflict)],
+      open: open.length,
+      settled: settled.length,
+    }
   }
 
   describe(): StoreObservation['conflicts'] {
     const keys: ConflictBrief[] = []
     for (const [key, { versions }] of this.open) {
       if (keys.length === CONFLICTS_TOLD.countMax) break
-      keys.push({ key: key.slice(0, CONFLICTS_TOLD.keyCharactersMax), versions: versions.length, sinceAtMs: versions.reduce((newest, { atMs }) => Math.max(newest, atMs), 0) })
+      keys.push({
+        key: key.slice(0, CONFLICTS_TOLD.keyCharactersMax),
+        versions: versions.length,
+        sinceAtMs: versions.reduce((newest, { atMs }) => Math.max(newest, atMs), 0),
+      })
     }
     return { open: this.open.size, settled: this.settled.size, keys }
   }
 
   save(out: ByteWriter): void {
     out.list([...this.open], ([key, { sinceMs }]) => out.text(key).varint(sinceMs))
-    out.list([...this.settled.values()], (conflict) => { writeConflict(out, conflict) })
+    out.list([...this.settled.values()], (conflict) => {
+      writeConflict(out, conflict)
+    })
   }
 
   /** The keys are loaded first: they tell what is open, and this tells since when. */

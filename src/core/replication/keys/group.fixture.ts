@@ -1,15 +1,37 @@
 /** Three members whose frames a test lets through, holds back or loses. Their disks are durable at once. */
 import { present, seededRandom, utf8Decode, utf8Encode } from '../../base'
 import { EMPTY_VECTOR } from '../../clock'
-import type { Frame, Level, LogRecord, MachineEvent, StoreConfig, StoreMachine, StoreOutcome, StoreOutput } from '../../machine'
-import { decodeReply, encodeCommand, encodeQuery, type Query, type Reply, type SingleOperation } from '../../statemachine'
+import type {
+  Frame,
+  Level,
+  LogRecord,
+  MachineEvent,
+  StoreConfig,
+  StoreMachine,
+  StoreOutcome,
+  StoreOutput,
+} from '../../machine'
+import {
+  decodeReply,
+  encodeCommand,
+  encodeQuery,
+  type Query,
+  type Reply,
+  type SingleOperation,
+} from '../../statemachine'
 
 export const IDS = ['n1', 'n2', 'n3']
 type Sent = Frame & { readonly from: string }
 type Open<Machine> = (config: StoreConfig, out: StoreOutput) => Machine
 
 const LIMITS = {
-  appendBytesMax: 2_000, inflightBytesMax: 8_000, logWindowBytesMax: 4_000, snapshotChunkBytes: 500, snapshotBytesMax: 1e6, readsWaitingMax: 8, uncommittedBytesMax: 1e6,
+  appendBytesMax: 2_000,
+  inflightBytesMax: 8_000,
+  logWindowBytesMax: 4_000,
+  snapshotChunkBytes: 500,
+  snapshotBytesMax: 1e6,
+  readsWaitingMax: 8,
+  uncommittedBytesMax: 1e6,
 } as StoreConfig['limits']
 
 export class StoreGroup<Machine extends StoreMachine> {
@@ -39,12 +61,20 @@ export class StoreGroup<Machine extends StoreMachine> {
 
   start(nodeId: string, disk = this.disks.get(nodeId) ?? [], snapshot?: Uint8Array): void {
     const config: StoreConfig = {
-      groupId: 'test', nodeId, members: [...new Set([...IDS, nodeId])].map((id) => ({ id, name: id, address: id, voter: IDS.includes(id) })), timing: { tickMs: 100, electionTicks: 4, heartbeatTicks: 1 },
-      random: this.#random, limits: LIMITS, wallMs: () => this.#nowMs + (this.aheadMs.get(nodeId) ?? 0),
+      groupId: 'test',
+      nodeId,
+      members: [...new Set([...IDS, nodeId])].map((id) => ({ id, name: id, address: id, voter: IDS.includes(id) })),
+      timing: { tickMs: 100, electionTicks: 4, heartbeatTicks: 1 },
+      random: this.#random,
+      limits: LIMITS,
+      wallMs: () => this.#nowMs + (this.aheadMs.get(nodeId) ?? 0),
     }
     const machine = this.#open(config, {
-      write: (record) => disk.push(record), send: (frame) => this.#frames.push({ ...frame, from: nodeId }), answer: (_, outcome) => this.#outcome.push(outcome),
-      tell: (event) => this.events.push(event), alarm: (code) => this.alarms.add(code),
+      write: (record) => disk.push(record),
+      send: (frame) => this.#frames.push({ ...frame, from: nodeId }),
+      answer: (_, outcome) => this.#outcome.push(outcome),
+      tell: (event) => this.events.push(event),
+      alarm: (code) => this.alarms.add(code),
     })
     if (snapshot) machine.restore(snapshot)
     for (const record of disk) machine.replay(record)
@@ -81,7 +111,13 @@ export class StoreGroup<Machine extends StoreMachine> {
     }
   }
 
-  #ask(id: string, kind: 'command' | 'query', bytes: Uint8Array, level: Level, after = EMPTY_VECTOR): Reply | StoreOutcome {
+  #ask(
+    id: string,
+    kind: 'command' | 'query',
+    bytes: Uint8Array,
+    level: Level,
+    after = EMPTY_VECTOR,
+  ): Reply | StoreOutcome {
     this.#outcome = []
     this.at(id).request({ token: 1, kind, bytes, level, after })
     this.deliver()
@@ -91,7 +127,13 @@ export class StoreGroup<Machine extends StoreMachine> {
   }
 
   operate(id: string, operation: SingleOperation, level: Level = 'eventual', after = EMPTY_VECTOR): string {
-    return this.#ask(id, 'command', encodeCommand({ kind: 'once', clientId: '0'.repeat(16), after: 0, operation }), level, after).kind
+    return this.#ask(
+      id,
+      'command',
+      encodeCommand({ kind: 'once', clientId: '0'.repeat(16), after: 0, operation }),
+      level,
+      after,
+    ).kind
   }
 
   query(id: string, query: Query, level: Level = 'eventual', after = EMPTY_VECTOR): Reply | StoreOutcome {

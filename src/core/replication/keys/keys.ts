@@ -1,10 +1,34 @@
-/** All keys of one member by name, with a hash and a record of conflicts that are kept up to date as the keys change. */
+/**
+ * All keys of one member by name, with a hash and a record of conflicts that are kept up to date as the keys change.
+ */
 import type { ByteReader, ByteWriter } from '../../base'
-import { Fingerprint, FingerprintSum, LIST_BYTES_MAX, OrderedKeys, type Pair, type Print, type Query, type Reply } from '../../statemachine'
+import {
+  Fingerprint,
+  FingerprintSum,
+  LIST_BYTES_MAX,
+  OrderedKeys,
+  type Pair,
+  type Print,
+  type Query,
+  type Reply,
+} from '../../statemachine'
 import { answerOf, nameAsked } from './answers'
 import { Conflicts } from './conflicts'
 import {
-  isGone, isIn, keyOf, lastWrite, nameOf, NO_STATE, printOf, readKeyState, readName, shown, writeKeyState, writeName, type KeyRules, type KeyState,
+  isGone,
+  isIn,
+  keyOf,
+  lastWrite,
+  nameOf,
+  NO_STATE,
+  printOf,
+  readKeyState,
+  readName,
+  shown,
+  writeKeyState,
+  writeName,
+  type KeyRules,
+  type KeyState,
 } from './key-state'
 
 export class Keys {
@@ -63,16 +87,23 @@ export class Keys {
       case 'get':
       case 'versions':
       case 'count':
-      case 'elements': return answerOf(this.get(nameAsked(query)), query, this.rules)
-      case 'list': return this.#scan({ ...query, kind: 'scan', prefix: '', to: null })
-      case 'scan': return this.#scan(query)
-      case 'conflicts': return this.conflicts.list(query.prefix, query.limit)
+      case 'elements':
+        return answerOf(this.get(nameAsked(query)), query, this.rules)
+      case 'list':
+        return this.#scan({ ...query, kind: 'scan', prefix: '', to: null })
+      case 'scan':
+        return this.#scan(query)
+      case 'conflicts':
+        return this.conflicts.list(query.prefix, query.limit)
       // Sessions hold no locks here, so nobody has to watch them.
-      case 'sessions': return { kind: 'sessions', sessions: [] }
-      case 'place': return { kind: 'number', value: 0 }
+      case 'sessions':
+        return { kind: 'sessions', sessions: [] }
+      case 'place':
+        return { kind: 'number', value: 0 }
       case 'lock':
       case 'peek':
-      case 'length': return { kind: 'needs-agreement' }
+      case 'length':
+        return { kind: 'needs-agreement' }
     }
   }
 
@@ -83,10 +114,13 @@ export class Keys {
     for (const name of this.names(nameOf('register', from < prefix ? prefix : from))) {
       const key = keyOf(name)
       if (!isIn('register', name) || !key.startsWith(prefix) || (to !== null && key >= to)) break
-      const value = lastWrite(shown(this.get(name), this.rules.conflicts).filter((version) => version.value !== null))?.value
+      const value = lastWrite(
+        shown(this.get(name), this.rules.conflicts).filter((version) => version.value !== null),
+      )?.value
       if (!value) continue
       bytes += key.length + value.length
-      if (pairs.length >= limit || (pairs.length > 0 && bytes > LIST_BYTES_MAX)) return { kind: 'pairs', pairs, more: true }
+      if (pairs.length >= limit || (pairs.length > 0 && bytes > LIST_BYTES_MAX))
+        return { kind: 'pairs', pairs, more: true }
       pairs.push({ key, value })
     }
     return { kind: 'pairs', pairs, more: false }
@@ -106,7 +140,8 @@ export class Keys {
 
   /** Fills an empty table. */
   load(reader: ByteReader): void {
-    for (const { name, state } of reader.list(() => ({ name: readName(reader), state: readKeyState(reader) }))) this.set(name, state, lastWrite(state.versions)?.atMs ?? 0)
+    for (const { name, state } of reader.list(() => ({ name: readName(reader), state: readKeyState(reader) })))
+      this.set(name, state, lastWrite(state.versions)?.atMs ?? 0)
     this.conflicts.load(reader)
   }
 }

@@ -9,9 +9,19 @@ export interface Write {
   readonly operation: StoreOperation
 }
 
-type Request = Write | { readonly kind: 'query'; readonly query: Query } | { readonly kind: 'reply'; readonly reply: Uint8Array }
+type Request =
+  | Write
+  | { readonly kind: 'query'; readonly query: Query }
+  | { readonly kind: 'reply'; readonly reply: Uint8Array }
 
-const WITHOUT_AGREEMENT = new Set<string>(['put', 'delete', 'replace', 'add', 'set-add', 'set-remove'] satisfies StoreOperation['kind'][])
+const WITHOUT_AGREEMENT = new Set<string>([
+  'put',
+  'delete',
+  'replace',
+  'add',
+  'set-add',
+  'set-remove',
+] satisfies StoreOperation['kind'][])
 const isStoreOperation = (operation: Operation): operation is StoreOperation => WITHOUT_AGREEMENT.has(operation.kind)
 const replied = (kind: keyof typeof BARE): Request => ({ kind: 'reply', reply: BARE[kind] })
 
@@ -25,5 +35,7 @@ export function readRequest(kind: 'command' | 'query', bytes: Uint8Array): Reque
   if (command.kind === 'ask') return readRequest('query', command.query)
   if (command.kind !== 'operate' && command.kind !== 'once') return replied('done')
   const { clientId, operation } = command
-  return isStoreOperation(operation) ? { kind: 'write', by: unpackClientId(clientId), operation } : replied('needs-agreement')
+  return isStoreOperation(operation)
+    ? { kind: 'write', by: unpackClientId(clientId), operation }
+    : replied('needs-agreement')
 }

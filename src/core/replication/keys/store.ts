@@ -34,7 +34,9 @@ export abstract class KeyStore {
   restore(snapshot: Uint8Array): Result<undefined, 'corrupt'> {
     const reader = openSnapshot(snapshot)
     if (reader) this.member.replica.load(reader)
-    return reader?.finished ? ok() : fail('corrupt', 'The snapshot of the keys cannot be read.', 'Refill this member from the others.')
+    return reader?.finished
+      ? ok()
+      : fail('corrupt', 'The snapshot of the keys cannot be read.', 'Refill this member from the others.')
   }
 
   hash(): string {
@@ -49,17 +51,28 @@ interface Clocked {
 }
 
 /**
- * Brings the clock up to the stamp of a session that wants to write. Returns false if no known wall clock explains the stamp. The write must then wait:
- * a true stamp arrives with the write that carries it, and an invented one never does.
+ * Brings the clock up to the stamp of a session that wants to write. Returns false if no known wall clock explains the
+ * stamp. The write must then wait: a true stamp arrives with the write that carries it, and an invented one never does.
  */
 export function followSession({ config, replica: { clock }, peers }: Clocked, stamp: number): boolean {
-  return stamp <= clock.last || clock.seeClaimed(stamp, Math.max(config.wallMs(), ...Array.from(peers.values(), ({ said }) => said?.wallMs ?? 0)))
+  return (
+    stamp <= clock.last ||
+    clock.seeClaimed(stamp, Math.max(config.wallMs(), ...Array.from(peers.values(), ({ said }) => said?.wallMs ?? 0)))
+  )
 }
 
 /** Raises an alarm if the wall time that a peer has just told is too far ahead. */
-export function warnOfClock({ config, out }: { readonly config: StoreConfig; readonly out: StoreOutput }, peerId: string, wallMs: number): void {
+export function warnOfClock(
+  { config, out }: { readonly config: StoreConfig; readonly out: StoreOutput },
+  peerId: string,
+  wallMs: number,
+): void {
   const aheadMs = wallMs - config.wallMs()
-  if (aheadMs > CLOCK_AHEAD_MS_MAX) out.alarm(ALARM_CODES.clockAhead, `The clock of ${peerId} is ${(aheadMs / 1000).toFixed(1)} s ahead of that of ${config.nodeId}.`)
+  if (aheadMs > CLOCK_AHEAD_MS_MAX)
+    out.alarm(
+      ALARM_CODES.clockAhead,
+      `The clock of ${peerId} is ${(aheadMs / 1000).toFixed(1)} s ahead of that of ${config.nodeId}.`,
+    )
 }
 
 export function warnOfStranger(out: StoreOutput, peerId: string): void {

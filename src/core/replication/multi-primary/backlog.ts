@@ -1,4 +1,6 @@
-/** The applied updates that some member may still lack, of every writer: any member that holds an update can forward it. */
+/**
+ * The applied updates that some member may still lack, of every writer: any member that holds an update can forward it.
+ */
 import { EMPTY_VECTOR, withDot } from '../../clock'
 import type { Encoded, Update } from './messages'
 

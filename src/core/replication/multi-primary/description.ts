@@ -2,17 +2,36 @@ import { LEADER_OPTIONS, withDefaults, type OptionValue, type ProtocolDescriptio
 import { CONFLICTS_OPTION } from '../keys/option'
 
 export const MULTI_PRIMARY = {
-  title: 'Multi-primary', sizes: [1, 3, 5, 7], mayLie: false, leaderless: true, easyRatePerSecond: 200, members: ['voter'], epoch: 'configuration', roles: {},
-  options: { conflicts: { ...CONFLICTS_OPTION, default: 'siblings' }, snapshotAfterEntries: LEADER_OPTIONS.snapshotAfterEntries },
+  title: 'Multi-primary',
+  sizes: [1, 3, 5, 7],
+  mayLie: false,
+  leaderless: true,
+  easyRatePerSecond: 200,
+  members: ['voter'],
+  epoch: 'configuration',
+  roles: {},
+  options: {
+    conflicts: { ...CONFLICTS_OPTION, default: 'siblings' },
+    snapshotAfterEntries: LEADER_OPTIONS.snapshotAfterEntries,
+  },
   copiesMin: () => 1,
   unsupported: {
     'transfer-leadership': { message: 'A multi-primary cluster has no leader.', hint: 'Send requests to any member.' },
-    'recover': { message: 'A multi-primary cluster needs no forced recovery.', hint: 'Remove or replace the members that are lost.' },
+    recover: {
+      message: 'A multi-primary cluster needs no forced recovery.',
+      hint: 'Remove or replace the members that are lost.',
+    },
     'restart-terms': { message: 'A multi-primary cluster has no terms.', hint: 'Look at what its members say.' },
   },
-  refusesLevel: (level) => (level === 'strong'
-    ? { code: 'needs-agreement', message: 'The level strong needs agreement, which a multi-primary cluster does without.', hint: 'Use causal, read-your-writes or eventual, or a Raft cluster.' }
-    : null),
+  refusesLevel: (level) =>
+    level === 'strong'
+      ? {
+          code: 'needs-agreement',
+          message: 'The level strong needs agreement, which a multi-primary cluster does without.',
+          hint: 'Use causal, read-your-writes or eventual, or a Raft cluster.',
+        }
+      : null,
 } as const satisfies ProtocolDescription
 
-export const multiPrimaryOptionsOf = (chosen: Readonly<Partial<Record<string, OptionValue>>>) => withDefaults(MULTI_PRIMARY.options, chosen)
+export const multiPrimaryOptionsOf = (chosen: Readonly<Partial<Record<string, OptionValue>>>) =>
+  withDefaults(MULTI_PRIMARY.options, chosen)

@@ -1,4 +1,6 @@
-/** The requests of clients. Each is answered from this member's own state, once that covers the position of its session. */
+/**
+ * The requests of clients. Each is answered from this member's own state, once that covers the position of its session.
+ */
 import { coversAll, EMPTY_VECTOR, memberOf, numberOf, vectorOf, type Vector } from '../../clock'
 import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
 import { BARE, encodeReply } from '../../statemachine'
@@ -29,7 +31,11 @@ export class Desk {
 
   request({ token, kind, bytes, level, after: position }: StoreRequest): void {
     const member = this.#member
-    const { out, replica, config: { limits, timing } } = member
+    const {
+      out,
+      replica,
+      config: { limits, timing },
+    } = member
     const asked = readRequest(kind, bytes)
     if (asked.kind === 'reply') return out.answer(token, this.#answered(asked.reply))
     if (level === 'strong') return out.answer(token, { kind: 'level-refused' })
@@ -38,12 +44,20 @@ export class Desk {
     const attempt = (): StoreOutcome | null => {
       if (!member.isServing) return null
       if (!coversAll(replica.applied, after)) return this.#isLost(after) ? { kind: 'other-lineage' } : null
-      return asked.kind === 'write' ? this.#write(asked, numberOf(position, POSITION_STAMP)) : this.#answered(encodeReply(replica.keys.answer(asked.query)), replica.applied, this.#ageMs())
+      return asked.kind === 'write'
+        ? this.#write(asked, numberOf(position, POSITION_STAMP))
+        : this.#answered(encodeReply(replica.keys.answer(asked.query)), replica.applied, this.#ageMs())
     }
     const outcome = attempt()
     if (outcome) return out.answer(token, outcome)
-    if (this.#waiting.length >= limits.readsWaitingMax || this.#bytes >= limits.uncommittedBytesMax) return out.answer(token, { kind: 'busy' })
-    const waiting = { token, attempt, untilTick: member.ticks + timing.electionTicks, bytes: bytes.length + after.size * WRITER_BYTES }
+    if (this.#waiting.length >= limits.readsWaitingMax || this.#bytes >= limits.uncommittedBytesMax)
+      return out.answer(token, { kind: 'busy' })
+    const waiting = {
+      token,
+      attempt,
+      untilTick: member.ticks + timing.electionTicks,
+      bytes: bytes.length + after.size * WRITER_BYTES,
+    }
     this.#waiting.push(waiting)
     this.#bytes += waiting.bytes
   }
@@ -62,9 +76,13 @@ export class Desk {
 
   /** True if the position names an update that went with a removed member. */
   #isLost(after: Vector): boolean {
-    const { replica: { applied, roster }, peers } = this.#member
+    const {
+      replica: { applied, roster },
+      peers,
+    } = this.#member
     return [...after].some(([writer, number]) => {
-      const lacks = (held: Pick<Have, 'vector' | 'roster'> | null): boolean => held !== null && numberOf(held.vector, writer) < number && stageOf(held.roster, memberOf(writer)) === 'removed'
+      const lacks = (held: Pick<Have, 'vector' | 'roster'> | null): boolean =>
+        held !== null && numberOf(held.vector, writer) < number && stageOf(held.roster, memberOf(writer)) === 'removed'
       return lacks({ vector: applied, roster }) && [...peers.values()].every(({ said }) => lacks(said))
     })
   }
@@ -84,10 +102,18 @@ export class Desk {
   }
 
   #answered(reply: Uint8Array, vector: Vector = EMPTY_VECTOR, ageMs: number | null = null): StoreOutcome {
-    return { kind: 'answered', reply, vector: new Map(vector).set(POSITION_STAMP, this.#member.replica.clock.last), ageMs }
+    return {
+      kind: 'answered',
+      reply,
+      vector: new Map(vector).set(POSITION_STAMP, this.#member.replica.clock.last),
+      ageMs,
+    }
   }
 
-  /** Each peer had no more than this member has now, at some time after it heard this member's clock. So no two clocks are compared. */
+  /**
+   * Each peer had no more than this member has now, at some time after it heard this member's clock. So no two clocks
+   * are compared.
+   */
   #ageMs(): number | null {
     const { peers, run, config } = this.#member
     const nowMs = config.wallMs()

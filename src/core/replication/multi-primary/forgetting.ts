@@ -3,7 +3,10 @@ import { covers, numberOf } from '../../clock'
 import type { Member } from './member'
 import type { Peer } from './peer'
 
-/** Deleted keys that wait for a member that is gone. Beyond this the oldest go anyway: an older write of that member then shows again, at every member. */
+/**
+ * Deleted keys that wait for a member that is gone. Beyond this the oldest go anyway: an older write of that member
+ * then shows again, at every member.
+ */
 const DELETIONS_KEPT_MAX = 100_000
 const DELETIONS_EACH_BEAT_MAX = 256
 const NO_CLIENT = '0'.repeat(16)
@@ -17,9 +20,13 @@ export function forgetUpdates({ replica, peers }: Member): void {
 }
 
 /** True if the peer holds the deletion, and all that it wrote before is applied here. */
-export const hasMet = ({ reached }: Peer, { replica }: Member, name: string): boolean => replica.keys.get(name).versions.every(({ dot }) => reached && covers(reached.vector, dot))
+export const hasMet = ({ reached }: Peer, { replica }: Member, name: string): boolean =>
+  replica.keys.get(name).versions.every(({ dot }) => reached && covers(reached.vector, dot))
 
-/** Forgetting a deleted key is an update, so equal vectors still mean equal states. The first member by name makes it; if several do, no harm is done. */
+/**
+ * Forgetting a deleted key is an update, so equal vectors still mean equal states. The first member by name makes it;
+ * if several do, no harm is done.
+ */
 export function forgetDeletions(member: Member): void {
   const { gone } = member.replica.keys
   if (gone.size === 0 || member.heard.some(({ id }) => id < member.id)) return

@@ -1,4 +1,7 @@
-/** Updates that came before their causes. They wait in memory only: nobody is told that this member has them, so they are sent again if need be. */
+/**
+ * Updates that came before their causes. They wait in memory only: nobody is told that this member has them, so they
+ * are sent again if need be.
+ */
 import { covers, coversAll, EMPTY_VECTOR, numberOf, type Vector } from '../../clock'
 import type { Encoded } from './messages'
 import type { Replica } from './replica'
@@ -16,7 +19,9 @@ export class Inbox {
   }
 
   get highest(): Vector {
-    return this.#lines.size === 0 ? EMPTY_VECTOR : new Map([...this.#lines].map(([writer, { highest }]) => [writer, highest]))
+    return this.#lines.size === 0
+      ? EMPTY_VECTOR
+      : new Map([...this.#lines].map(([writer, { highest }]) => [writer, highest]))
   }
 
   take(updates: readonly Encoded[]): void {

@@ -1,6 +1,15 @@
 /** One member of a multi-primary cluster: docs/protocols/multi-primary.md. */
 import { covers } from '../../clock'
-import { frameRefused, hostStore, type Control, type ControlOutcome, type StoreConfig, type StoreMachine, type StoreOutput, type StoreRequest } from '../../machine'
+import {
+  frameRefused,
+  hostStore,
+  type Control,
+  type ControlOutcome,
+  type StoreConfig,
+  type StoreMachine,
+  type StoreOutput,
+  type StoreRequest,
+} from '../../machine'
 import type { GroupObservation, MemberClaim } from '../../observation'
 import { KeyStore, warnOfClock, warnOfStranger } from '../keys'
 import { describe } from './describe'
@@ -17,7 +26,8 @@ import { Transfers } from './transfer'
 
 const CONFIRM_AFTER_BYTES = 4096
 
-export const multiPrimaryProtocol = (options: MultiPrimaryOptions) => hostStore('multi-primary', (config, out) => new MultiPrimaryMachine(config, out, options))
+export const multiPrimaryProtocol = (options: MultiPrimaryOptions) =>
+  hostStore('multi-primary', (config, out) => new MultiPrimaryMachine(config, out, options))
 
 export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
   readonly member: Member
@@ -70,7 +80,12 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
     const message = decodeMessage(bytes)
     if (message === null) return null
     // All members that this one knew may have been replaced while it was away.
-    if (message.kind === 'have' && stageOf(member.replica.roster, from) === undefined && stageOf(message.roster, from) !== undefined) member.learn(message.roster)
+    if (
+      message.kind === 'have' &&
+      stageOf(member.replica.roster, from) === undefined &&
+      stageOf(message.roster, from) !== undefined
+    )
+      member.learn(message.roster)
     const peer = member.peers.get(from)
     // A new member may speak, and be spoken of, before a heartbeat has introduced it.
     if (!peer) return 'stranger'
@@ -81,7 +96,13 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
       warnOfStranger(member.out, from)
     }
     if (refusal !== null) member.out.tell(frameRefused(from, refusal))
-    else if (message.kind === 'have' && message.run === peer.said?.run && message.beat <= peer.said.beat && !member.isSilent(peer)) return 'late'
+    else if (
+      message.kind === 'have' &&
+      message.run === peer.said?.run &&
+      message.beat <= peer.said.beat &&
+      !member.isSilent(peer)
+    )
+      return 'late'
     else {
       if (covers(spoken, member.next)) member.doubt()
       this.#handle(peer, message, bytes.length)
@@ -99,8 +120,10 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
         warnOfClock(member, peer.id, message.wallMs)
         peer.heard(message, member.ticks)
         return member.learn(message.roster)
-      case 'want': return this.#transfers.serve(peer, message)
-      case 'state': if (this.#transfers.take(peer, message, bytes)) this.#inbox.review()
+      case 'want':
+        return this.#transfers.serve(peer, message)
+      case 'state':
+        if (this.#transfers.take(peer, message, bytes)) this.#inbox.review()
     }
   }
 
@@ -114,7 +137,11 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
       // A heartbeat introduces its sender, so a node that nobody has added yet only answers.
       if (!member.isFilled && peer.said === null) continue
       // No client waits for a confirmation, so it waits for the heartbeat unless the sender's window fills.
-      if (peer.isOwedHave || peer.unconfirmedBytes >= Math.min(CONFIRM_AFTER_BYTES, config.limits.appendBytesMax, config.limits.inflightBytesMax)) {
+      if (
+        peer.isOwedHave ||
+        peer.unconfirmedBytes >=
+          Math.min(CONFIRM_AFTER_BYTES, config.limits.appendBytesMax, config.limits.inflightBytesMax)
+      ) {
         member.send(peer, this.#have(peer))
         peer.isOwedHave = false
         peer.unconfirmedBytes = 0
@@ -125,10 +152,22 @@ export class MultiPrimaryMachine extends KeyStore implements StoreMachine {
   }
 
   #have({ said }: Peer): Have {
-    const { run, config, replica: { applied, backlog, roster } } = this.member
+    const {
+      run,
+      config,
+      replica: { applied, backlog, roster },
+    } = this.member
     return {
-      kind: 'have', run, beat: ++this.#beats, wallMs: config.wallMs(), yourRun: said?.run ?? 0, yourWallMs: said?.wallMs ?? 0,
-      vector: applied, forgotten: backlog.forgotten, waiting: this.#inbox.highest, roster,
+      kind: 'have',
+      run,
+      beat: ++this.#beats,
+      wallMs: config.wallMs(),
+      yourRun: said?.run ?? 0,
+      yourWallMs: said?.wallMs ?? 0,
+      vector: applied,
+      forgotten: backlog.forgotten,
+      waiting: this.#inbox.highest,
+      roster,
     }
   }
 

@@ -71,7 +71,9 @@ export class Member {
   /** Makes `members` and `peers` follow the roster. */
   seat(): void {
     const { roster } = this.replica
-    this.members = roster.filter(({ stage }) => stage !== 'removed').map(({ id, address }) => ({ id, name: id, address, voter: true }))
+    this.members = roster
+      .filter(({ stage }) => stage !== 'removed')
+      .map(({ id, address }) => ({ id, name: id, address, voter: true }))
     for (const { id, stage } of roster) {
       if (stage === 'removed') this.peers.delete(id)
       else if (id !== this.id && !this.peers.has(id)) this.peers.set(id, new Peer(id))
@@ -91,7 +93,9 @@ export class Member {
       if (this.#isRefill) return this.#beginLife()
       replica.writeAs(id)
     }
-    this.#isSure = peers.every(({ said }) => said?.yourRun === run && !covers(said.vector, this.next) && !covers(said.waiting, this.next))
+    this.#isSure = peers.every(
+      ({ said }) => said?.yourRun === run && !covers(said.vector, this.next) && !covers(said.waiting, this.next),
+    )
   }
 
   /** The dot of this member's next update. */
@@ -105,7 +109,10 @@ export class Member {
     this.#isSure = false
   }
 
-  /** After a start it waits one election timeout for the word of all peers. Without it, it writes under a new name: an old dot might name two updates. */
+  /**
+   * After a start it waits one election timeout for the word of all peers. Without it, it writes under a new name: an
+   * old dot might name two updates.
+   */
   prepareToWrite(): boolean {
     if (!this.isServing) return false
     if (!this.#isSure && this.ticks >= this.config.timing.electionTicks) this.#beginLife()
@@ -114,7 +121,8 @@ export class Member {
 
   #beginLife(): void {
     const lives = [...this.replica.applied.keys()].filter((writer) => memberOf(writer) === this.id).length
-    if (lives < LIVES_MAX || !this.isFilled) this.replica.writeAs(writerOf(this.id, this.config.random.integer(0, 36 ** 6).toString(36)))
+    if (lives < LIVES_MAX || !this.isFilled)
+      this.replica.writeAs(writerOf(this.id, this.config.random.integer(0, 36 ** 6).toString(36)))
     this.#isSure = true
   }
 

@@ -1,8 +1,20 @@
-/** What members say to each other, and its binary form. Updates, parts of a state and rosters are records of the log as well. Decoding is total. */
+/**
+ * What members say to each other, and its binary form. Updates, parts of a state and rosters are records of the log as
+ * well. Decoding is total.
+ */
 import { ByteWriter, readWhole, type ByteReader } from '../../base'
 import { readVector, writeVector, type Vector } from '../../clock'
 import { readOrigin, writeOrigin, type Origin } from '../../statemachine'
-import { readChange, readKeyState, readName, writeChange, writeKeyState, writeName, type Change, type KeyState } from '../keys'
+import {
+  readChange,
+  readKeyState,
+  readName,
+  writeChange,
+  writeKeyState,
+  writeName,
+  type Change,
+  type KeyState,
+} from '../keys'
 import { readRoster, rosterBytes, type Roster } from './roster'
 
 export interface Update extends Origin {
@@ -78,36 +90,65 @@ export function readUpdate(reader: ByteReader): Encoded {
   return { update, bytes: new Uint8Array(reader.bytes.subarray(from, reader.at)) }
 }
 
-export const writeEntry = (out: ByteWriter, { name, state }: Entry): ByteWriter => writeKeyState(writeName(out, name), state)
+export const writeEntry = (out: ByteWriter, { name, state }: Entry): ByteWriter =>
+  writeKeyState(writeName(out, name), state)
 
 export function encodeMessage(message: Message): Uint8Array {
   const out = new ByteWriter().byte(KINDS.indexOf(message.kind))
   switch (message.kind) {
-    case 'updates': return out.list(message.updates, ({ bytes }) => out.raw(bytes)).bytes
+    case 'updates':
+      return out.list(message.updates, ({ bytes }) => out.raw(bytes)).bytes
     case 'have':
-      for (const number of [message.run, message.beat, message.wallMs, message.yourRun, message.yourWallMs]) out.varint(number)
+      for (const number of [message.run, message.beat, message.wallMs, message.yourRun, message.yourWallMs])
+        out.varint(number)
       for (const vector of [message.vector, message.forgotten, message.waiting]) writeVector(out, vector)
       return out.raw(rosterBytes(message.roster)).bytes
-    case 'want': return out.varint(message.transfer).varint(message.from).bytes
+    case 'want':
+      return out.varint(message.transfer).varint(message.from).bytes
     case 'state':
-      writeVector(out.varint(message.transfer).varint(message.from).byte(message.isLast ? 1 : 0), message.vector)
+      writeVector(
+        out
+          .varint(message.transfer)
+          .varint(message.from)
+          .byte(message.isLast ? 1 : 0),
+        message.vector,
+      )
       return out.varint(message.stamp).list(message.entries, (entry) => writeEntry(out, entry)).bytes
   }
 }
 
-export const decodeMessage = (bytes: Uint8Array): Message | null => readWhole(bytes, (reader): Message | null => {
-  const kind = KINDS[reader.byte()]
-  switch (kind) {
-    case 'updates': return { kind, updates: reader.list(readUpdate) }
-    case 'have': return {
-      kind, run: reader.varint(), beat: reader.varint(), wallMs: reader.varint(), yourRun: reader.varint(), yourWallMs: reader.varint(),
-      vector: readVector(reader), forgotten: readVector(reader), waiting: readVector(reader), roster: readRoster(reader),
+export const decodeMessage = (bytes: Uint8Array): Message | null =>
+  readWhole(bytes, (reader): Message | null => {
+    const kind = KINDS[reader.byte()]
+    switch (kind) {
+      case 'updates':
+        return { kind, updates: reader.list(readUpdate) }
+      case 'have':
+        return {
+          kind,
+          run: reader.varint(),
+          beat: reader.varint(),
+          wallMs: reader.varint(),
+          yourRun: reader.varint(),
+          yourWallMs: reader.varint(),
+          vector: readVector(reader),
+          forgotten: readVector(reader),
+          waiting: readVector(reader),
+          roster: readRoster(reader),
+        }
+      case 'want':
+        return { kind, transfer: reader.varint(), from: reader.varint() }
+      case 'state':
+        return {
+          kind,
+          transfer: reader.varint(),
+          from: reader.varint(),
+          isLast: reader.flag(),
+          vector: readVector(reader),
+          stamp: reader.varint(),
+          entries: reader.list(() => ({ name: readName(reader), state: readKeyState(reader) })),
+        }
+      default:
+        return null
     }
-    case 'want': return { kind, transfer: reader.varint(), from: reader.varint() }
-    case 'state': return {
-      kind, transfer: reader.varint(), from: reader.varint(), isLast: reader.flag(), vector: readVector(reader), stamp: reader.varint(),
-      entries: reader.list(() => ({ name: readName(reader), state: readKeyState(reader) })),
-    }
-    default: return null
-  }
-})
+  })

@@ -7,9 +7,11 @@ import { IDS, StoreGroup } from '../keys/group.fixture'
 import { encoded, encodeMessage, MultiPrimaryMachine, type Update } from './index'
 import type { Have } from './messages'
 
-const groupOf = (conflicts: ConflictPolicy = 'siblings') => new StoreGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts }))
+const groupOf = (conflicts: ConflictPolicy = 'siblings') =>
+  new StoreGroup((config, out) => new MultiPrimaryMachine(config, out, { conflicts }))
 type Group = ReturnType<typeof groupOf>
-const change = (group: Group, id: string, ...changes: MemberChange[]) => group.at(id).control({ kind: 'change-members', mode: 'auto', changes })
+const change = (group: Group, id: string, ...changes: MemberChange[]) =>
+  group.at(id).control({ kind: 'change-members', mode: 'auto', changes })
 
 it('hands on the updates of a member that died after it told only one', () => {
   const group = groupOf()
@@ -30,11 +32,18 @@ it('keeps a bounded backlog for a member that is gone, then merges the state wit
   for (let i = 0; i < 300; i++) group.put('n1', `k${i}`, 'many')
   group.wait(2)
   expect(group.at('n1').member.replica.backlog.bytes).toBeLessThanOrEqual(4_000)
-  expect(group.at('n1').describe()).toMatchObject({ store: { kept: { waitsFor: ['n3'] }, onlyHere: { updates: 0 } }, peers: [{ lag: { entries: 0n } }, { lag: { entries: 301n } }] })
+  expect(group.at('n1').describe()).toMatchObject({
+    store: { kept: { waitsFor: ['n3'] }, onlyHere: { updates: 0 } },
+    peers: [{ lag: { entries: 0n } }, { lag: { entries: 301n } }],
+  })
   expect(group.at('n3').describe().store?.onlyHere.updates).toBe(1)
   group.heal()
   group.start('n3')
-  expect([group.get('n3', 'k0'), group.get('n3', 'old'), group.isConverged]).toEqual(['many | alone', 'not-found', true])
+  expect([group.get('n3', 'k0'), group.get('n3', 'old'), group.isConverged]).toEqual([
+    'many | alone',
+    'not-found',
+    true,
+  ])
   expect(group.at('n1').describe().store?.kept).toEqual({ updates: 0, waitsFor: [] })
 })
 
@@ -42,7 +51,7 @@ it.each(['older', 'empty'])('uses no dot again after it comes back, cut off, wit
   const group = groupOf()
   const add = (delta: number): string => group.operate('n1', { kind: 'add', key: 'n', delta })
   add(1)
-  const older = [...group.disks.get('n1') ?? []]
+  const older = [...(group.disks.get('n1') ?? [])]
   add(10)
   group.wait()
   group.cutOff('n1')
@@ -72,7 +81,10 @@ it('raises an alarm about a clock that is an hour ahead, and gives later writes 
 
 it('refuses what needs agreement, and answers no session from an older state', () => {
   const group = groupOf()
-  expect([group.get('n1', 'k', 'strong'), group.operate('n1', { kind: 'dequeue', key: 'q' })]).toEqual(['level-refused', 'needs-agreement'])
+  expect([group.get('n1', 'k', 'strong'), group.operate('n1', { kind: 'dequeue', key: 'q' })]).toEqual([
+    'level-refused',
+    'needs-agreement',
+  ])
   group.cutOff('n3')
   group.put('n1', 'k', 'tea')
   expect(['n2', 'n3'].map((id) => group.get(id, 'k', 'causal', new Map([['n1', 1]])))).toEqual(['tea', 'not-yet'])
@@ -126,10 +138,30 @@ it('finds the cluster again after all members that it knew were replaced', () =>
 it('drops and reports frames that cannot be true', () => {
   const group = groupOf()
   const n1 = group.at('n1')
-  const update: Update = { dot: { writer: 'n2', number: 1 }, stamp: 1, atMs: 1, by: '0'.repeat(16), after: EMPTY_VECTOR, name: 'rk', change: { kind: 'write', value: utf8Encode('x'), seen: null } }
-  const lies: Partial<Update>[] = [{ stamp: Number.MAX_SAFE_INTEGER }, { dot: { writer: 'n2', number: 5 } }, { dot: { writer: 'n2', number: 2 ** 50 } }, { dot: { writer: 'n9', number: 1 } }]
-  for (const lie of lies) n1.receive('n2', encodeMessage({ kind: 'updates', updates: [encoded({ ...update, ...lie })] }))
-  n1.receive('n2', encodeMessage({ ...n1.member.peers.get('n2')?.said as Have, vector: new Map([['n9', 1]]) }))
-  expect(group.events).toMatchObject(['contradiction', 'contradiction', 'index-out-of-reach', 'unknown-member'].map((refusal) => ({ refusal })))
-  expect([n1.receive('n2', Uint8Array.of(9)), n1.member.replica.applied.size, ...group.alarms]).toEqual([null, 0, 'unknown-member'])
+  const update: Update = {
+    dot: { writer: 'n2', number: 1 },
+    stamp: 1,
+    atMs: 1,
+    by: '0'.repeat(16),
+    after: EMPTY_VECTOR,
+    name: 'rk',
+    change: { kind: 'write', value: utf8Encode('x'), seen: null },
+  }
+  const lies: Partial<Update>[] = [
+    { stamp: Number.MAX_SAFE_INTEGER },
+    { dot: { writer: 'n2', number: 5 } },
+    { dot: { writer: 'n2', number: 2 ** 50 } },
+    { dot: { writer: 'n9', number: 1 } },
+  ]
+  for (const lie of lies)
+    n1.receive('n2', encodeMessage({ kind: 'updates', updates: [encoded({ ...update, ...lie })] }))
+  n1.receive('n2', encodeMessage({ ...(n1.member.peers.get('n2')?.said as Have), vector: new Map([['n9', 1]]) }))
+  expect(group.events).toMatchObject(
+    ['contradiction', 'contradiction', 'index-out-of-reach', 'unknown-member'].map((refusal) => ({ refusal })),
+  )
+  expect([n1.receive('n2', Uint8Array.of(9)), n1.member.replica.applied.size, ...group.alarms]).toEqual([
+    null,
+    0,
+    'unknown-member',
+  ])
 })

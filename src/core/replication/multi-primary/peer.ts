@@ -7,7 +7,10 @@ import type { Replica } from './replica'
 /** The updates of one writer on their way to one peer. */
 interface Stream {
   sent: number
-  /** What the peer held when the stream began again. Until it holds more it gets one message only, so a slow link is not flooded. */
+  /**
+   * What the peer held when the stream began again. Until it holds more it gets one message only, so a slow link is not
+   * flooded.
+   */
   readonly stalledAt: number
 }
 
@@ -52,11 +55,15 @@ export class Peer {
     this.#aim = this.reached === this.said ? null : this.said
   }
 
-  /** Sends again what the peer should hold by now. For the updates of other writers this is the relay: their own member may be dead or cut off. */
+  /**
+   * Sends again what the peer should hold by now. For the updates of other writers this is the relay: their own member
+   * may be dead or cut off.
+   */
   retry({ applied, writer: own }: Replica): void {
     for (const [writer, due] of this.#before.due) {
       const held = numberOf(this.vector, writer)
-      if (held < due && held <= numberOf(this.#before.held, writer)) this.#streams.set(writer, { sent: held, stalledAt: held })
+      if (held < due && held <= numberOf(this.#before.held, writer))
+        this.#streams.set(writer, { sent: held, stalledAt: held })
       else if (held >= due && writer !== own) this.#streams.delete(writer)
     }
     this.#before = { due: applied, held: this.vector }

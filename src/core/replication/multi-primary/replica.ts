@@ -45,7 +45,13 @@ export class Replica {
     const { update } = encoded
     const { name, change, after } = update
     const state = this.keys.get(name)
-    this.#set(name, change ? changed(state, change, update, after) : { ...state, versions: state.versions.filter(({ dot }) => !covers(after, dot)) }, nowMs)
+    this.#set(
+      name,
+      change
+        ? changed(state, change, update, after)
+        : { ...state, versions: state.versions.filter(({ dot }) => !covers(after, dot)) },
+      nowMs,
+    )
     this.applied = withDot(this.applied, update.dot)
     this.clock.see(update.stamp)
     this.backlog.add(encoded)
@@ -68,11 +74,16 @@ export class Replica {
     const theirs = new Map(parts.flatMap(({ entries }) => entries.map(({ name, state }) => [name, state])))
     for (const name of new Set([...this.keys.names(), ...theirs.keys()])) {
       const [own, other] = [this.keys.get(name), theirs.get(name) ?? NO_STATE]
-      const { versions } = merge({ context: this.applied, versions: own.versions }, { context: vector, versions: other.versions })
-      const isSame = versions.length === own.versions.length && versions.every((version, i) => version === own.versions[i])
+      const { versions } = merge(
+        { context: this.applied, versions: own.versions },
+        { context: vector, versions: other.versions },
+      )
+      const isSame =
+        versions.length === own.versions.length && versions.every((version, i) => version === own.versions[i])
       if (!isSame) this.#set(name, { context: join(own.context, other.context), versions }, nowMs)
     }
-    for (const [writer, number] of vector) if (number > numberOf(this.applied, writer)) this.backlog.forget(writer, number)
+    for (const [writer, number] of vector)
+      if (number > numberOf(this.applied, writer)) this.backlog.forget(writer, number)
     this.applied = join(this.applied, vector)
     this.clock.see(stamp)
   }
@@ -92,24 +103,28 @@ export class Replica {
   }
 
   replay({ type, payload }: LogRecord): boolean {
-    return readWhole(payload, (reader) => {
-      const nowMs = reader.varint()
-      if (type === RECORDS.update) this.#apply(readUpdate(reader), nowMs)
-      else if (type === RECORDS.roster) this.roster = mergeRosters(this.roster, readRoster(reader))
-      else if (type === RECORDS.writer) this.writer = utf8Decode(reader.raw(reader.left)) ?? ''
-      else {
-        const part = decodeMessage(reader.raw(reader.left))
-        if (type !== RECORDS.part || part?.kind !== 'state') return false
-        if (part.from === 0) this.#replayed = []
-        this.#replayed.push(part)
-        if (part.isLast) this.#merge(this.#replayed.splice(0), nowMs)
-      }
-      return true
-    }) === true
+    return (
+      readWhole(payload, (reader) => {
+        const nowMs = reader.varint()
+        if (type === RECORDS.update) this.#apply(readUpdate(reader), nowMs)
+        else if (type === RECORDS.roster) this.roster = mergeRosters(this.roster, readRoster(reader))
+        else if (type === RECORDS.writer) this.writer = utf8Decode(reader.raw(reader.left)) ?? ''
+        else {
+          const part = decodeMessage(reader.raw(reader.left))
+          if (type !== RECORDS.part || part?.kind !== 'state') return false
+          if (part.from === 0) this.#replayed = []
+          this.#replayed.push(part)
+          if (part.isLast) this.#merge(this.#replayed.splice(0), nowMs)
+        }
+        return true
+      }) === true
+    )
   }
 
   save(out: ByteWriter): void {
-    this.keys.save(writeVector(out.text(this.writer).varint(this.clock.last), this.applied).raw(rosterBytes(this.roster)))
+    this.keys.save(
+      writeVector(out.text(this.writer).varint(this.clock.last), this.applied).raw(rosterBytes(this.roster)),
+    )
   }
 
   load(reader: ByteReader): void {

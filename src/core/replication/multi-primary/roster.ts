@@ -1,4 +1,7 @@
-/** Who belongs. A name is never given twice and its stage only moves on, so rosters merge in any order and need no agreement. */
+/**
+ * Who belongs. A name is never given twice and its stage only moves on, so rosters merge in any order and need no
+ * agreement.
+ */
 import { ByteWriter, type ByteReader } from '../../base'
 
 /** A member that is `leaving` takes no writes, and still hands on those that it took. The order is the format. */
@@ -16,7 +19,8 @@ export interface Seat {
 
 export type Roster = readonly Seat[]
 
-export const stageOf = (roster: Roster, id: string): Seat['stage'] | undefined => roster.find((seat) => seat.id === id)?.stage
+export const stageOf = (roster: Roster, id: string): Seat['stage'] | undefined =>
+  roster.find((seat) => seat.id === id)?.stage
 export const isSeat = ({ id, address }: Seat): boolean => NAME.test(id) && ADDRESS.test(address)
 
 /** Returns `roster` itself if `other` brings nothing new. */
@@ -24,7 +28,9 @@ export function mergeRosters(roster: Roster, other: Roster): Roster {
   return other.reduce<Roster>((merged, seat) => {
     const stage = stageOf(merged, seat.id)
     if (stage === undefined) return merged.length < NAMES_MAX ? [...merged, seat] : merged
-    return STAGES.indexOf(seat.stage) > STAGES.indexOf(stage) ? merged.map((each) => (each.id === seat.id ? { ...each, stage: seat.stage } : each)) : merged
+    return STAGES.indexOf(seat.stage) > STAGES.indexOf(stage)
+      ? merged.map((each) => (each.id === seat.id ? { ...each, stage: seat.stage } : each))
+      : merged
   }, roster)
 }
 

@@ -1,4 +1,7 @@
-/** The whole state, for a member that lacks updates which all others have discarded. That member asks one peer, part by part, and merges once it has all. */
+/**
+ * The whole state, for a member that lacks updates which all others have discarded. That member asks one peer, part by
+ * part, and merges once it has all.
+ */
 import { ByteWriter } from '../../base'
 import { covers, coversAll, numberOf } from '../../clock'
 import type { Member } from './member'
@@ -47,10 +50,15 @@ export class Transfers {
   /** Returns the peers whose state holds an update that this member needs next and that no peer can send. */
   #sources(): Peer[] {
     const { heard, replica } = this.#member
-    return heard.filter(({ said }) => [...said?.forgotten ?? []].some(([writer, forgotten]) => {
-      const next = { writer, number: numberOf(replica.applied, writer) + 1 }
-      return forgotten >= next.number && !heard.some((other) => other.said && covers(other.vector, next) && !covers(other.said.forgotten, next))
-    }))
+    return heard.filter(({ said }) =>
+      [...(said?.forgotten ?? [])].some(([writer, forgotten]) => {
+        const next = { writer, number: numberOf(replica.applied, writer) + 1 }
+        return (
+          forgotten >= next.number &&
+          !heard.some((other) => other.said && covers(other.vector, next) && !covers(other.said.forgotten, next))
+        )
+      }),
+    )
   }
 
   #ask({ peer, transfer, from }: Incoming): void {
@@ -58,11 +66,20 @@ export class Transfers {
   }
 
   serve(peer: Peer, { transfer, from }: Want): void {
-    const { replica: { keys, applied, clock }, config } = this.#member
+    const {
+      replica: { keys, applied, clock },
+      config,
+    } = this.#member
     const earlier = this.#images.get(peer)
     // An image walks all keys, so a peer gets at most one in each election timeout.
     if (from === 0 && earlier?.transfer !== transfer && earlier?.idle !== 0) {
-      this.#images.set(peer, { transfer, vector: applied, stamp: clock.last, entries: Array.from(keys.names(), (name) => ({ name, state: keys.get(name) })), idle: 0 })
+      this.#images.set(peer, {
+        transfer,
+        vector: applied,
+        stamp: clock.last,
+        entries: Array.from(keys.names(), (name) => ({ name, state: keys.get(name) })),
+        idle: 0,
+      })
     }
     const image = this.#images.get(peer)
     if (image?.transfer !== transfer) return
@@ -71,7 +88,15 @@ export class Transfers {
     const size = new ByteWriter()
     let to = from
     for (let entry; size.at < config.limits.snapshotChunkBytes && (entry = entries[to]); to++) writeEntry(size, entry)
-    this.#member.send(peer, { kind: 'state', transfer, from, isLast: to >= entries.length, vector, stamp, entries: entries.slice(from, to) })
+    this.#member.send(peer, {
+      kind: 'state',
+      transfer,
+      from,
+      isLast: to >= entries.length,
+      vector,
+      stamp,
+      entries: entries.slice(from, to),
+    })
   }
 
   /** Returns true if the part has completed a state, which is now merged. */
@@ -81,7 +106,8 @@ export class Transfers {
     if (incoming?.peer !== peer || incoming.transfer !== part.transfer || incoming.from !== part.from) return false
     const [first = part] = incoming.parts
     // A very late request for the first part makes a second image under the same number.
-    if (first.stamp !== part.stamp || !coversAll(first.vector, part.vector) || !coversAll(part.vector, first.vector)) return false
+    if (first.stamp !== part.stamp || !coversAll(first.vector, part.vector) || !coversAll(part.vector, first.vector))
+      return false
     incoming.parts.push(part)
     incoming.from += part.entries.length
     incoming.bytes += bytes

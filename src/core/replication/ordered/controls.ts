@@ -1,15 +1,25 @@
-/** What an operator asks of the first member: another roster, or another first member. Either is one new configuration. */
+/**
+ * What an operator asks of the first member: another roster, or another first member. Either is one new configuration.
+ */
 import type { Control, ControlOutcome, MemberChange } from '../../machine'
 import { ROSTER_MAX, type Configuration } from './configuration'
 import { answers } from './presence'
 import type { OrderedState } from './state'
 
-const refused = (code: Extract<ControlOutcome, { kind: 'refused' }>['code'], message: string): ControlOutcome => ({ kind: 'refused', code, message })
+const refused = (code: Extract<ControlOutcome, { kind: 'refused' }>['code'], message: string): ControlOutcome => ({
+  kind: 'refused',
+  code,
+  message,
+})
 
 /** A member that is added comes on the roster only: it joins by itself. */
 export function withControl(configuration: Configuration, control: Control): Configuration {
   const { members } = configuration
-  if (control.kind === 'transfer-leadership') return { ...configuration, members: [...members.filter(({ id }) => id === control.to), ...members.filter(({ id }) => id !== control.to)] }
+  if (control.kind === 'transfer-leadership')
+    return {
+      ...configuration,
+      members: [...members.filter(({ id }) => id === control.to), ...members.filter(({ id }) => id !== control.to)],
+    }
   const roster = new Map(configuration.roster.map((each) => [each.id, each]))
   for (const change of control.changes) {
     if (change.kind === 'remove') roster.delete(change.id)
@@ -20,11 +30,17 @@ export function withControl(configuration: Configuration, control: Control): Con
 
 function isFulfilled({ members, roster }: Configuration, control: Control): boolean {
   if (control.kind === 'transfer-leadership') return members[0]?.id === control.to
-  return control.changes.every((change) => roster.find(({ id }) => id === change.id)?.address === (change.kind === 'set' ? change.address : undefined))
+  return control.changes.every(
+    (change) =>
+      roster.find(({ id }) => id === change.id)?.address === (change.kind === 'set' ? change.address : undefined),
+  )
 }
 
 export function beginControl(state: OrderedState, token: number, asked: Control): void {
-  const control = asked.kind === 'transfer-leadership' ? { ...asked, to: asked.to ?? state.epoch.others.find((id) => answers(state, id)) ?? null } : asked
+  const control =
+    asked.kind === 'transfer-leadership'
+      ? { ...asked, to: asked.to ?? state.epoch.others.find((id) => answers(state, id)) ?? null }
+      : asked
   const outcome = refusalOf(state, control)
   if (outcome === null) state.wish = { token, control, untilTick: state.ticks + 2 * state.patienceTicks }
   else state.out.controls.push({ token, outcome })
@@ -33,8 +49,16 @@ export function beginControl(state: OrderedState, token: number, asked: Control)
 function refusalOf(state: OrderedState, control: Control): ControlOutcome | null {
   if (!state.takesWrites) return { kind: 'not-leader', leaderId: state.leaderId }
   if (state.wish !== null) return refused('change-in-flight', 'Another change of the configuration is under way.')
-  const refusal = control.kind === 'transfer-leadership' ? refusalOfTransfer(state, control.to) : refusalOfChanges(state, control.changes)
-  return refusal ?? (isFulfilled(state.epoch.configuration, control) ? refused('nothing-to-do', 'The configuration is like that already.') : null)
+  const refusal =
+    control.kind === 'transfer-leadership'
+      ? refusalOfTransfer(state, control.to)
+      : refusalOfChanges(state, control.changes)
+  return (
+    refusal ??
+    (isFulfilled(state.epoch.configuration, control)
+      ? refused('nothing-to-do', 'The configuration is like that already.')
+      : null)
+  )
 }
 
 function refusalOfTransfer(state: OrderedState, to: string | null): ControlOutcome | null {
@@ -46,14 +70,19 @@ function refusalOfTransfer(state: OrderedState, to: string | null): ControlOutco
 
 function refusalOfChanges(state: OrderedState, changes: readonly MemberChange[]): ControlOutcome | null {
   const { configuration } = state.epoch
-  if (new Set(changes.map(({ id }) => id)).size < changes.length) return refused('not-supported', 'A change may name each member only once.')
+  if (new Set(changes.map(({ id }) => id)).size < changes.length)
+    return refused('not-supported', 'A change may name each member only once.')
   for (const change of changes) {
-    if (change.kind === 'remove' && !configuration.roster.some(({ id }) => id === change.id)) return refused('no-such-member', `${change.id} is no member that holds data.`)
-    if (change.kind === 'set' && change.member !== 'voter' && !(change.member === 'learner' && change.promote)) return refused('not-supported', 'Every member of this group holds all data.')
+    if (change.kind === 'remove' && !configuration.roster.some(({ id }) => id === change.id))
+      return refused('no-such-member', `${change.id} is no member that holds data.`)
+    if (change.kind === 'set' && change.member !== 'voter' && !(change.member === 'learner' && change.promote))
+      return refused('not-supported', 'Every member of this group holds all data.')
   }
   const { members, roster } = withControl(configuration, { kind: 'change-members', changes, mode: 'auto' })
   if (roster.length > ROSTER_MAX) return refused('not-supported', `At most ${ROSTER_MAX} members can hold data.`)
-  return members.some(({ id }) => answers(state, id)) ? null : refused('would-lose-quorum', 'No member that holds the data would be left.')
+  return members.some(({ id }) => answers(state, id))
+    ? null
+    : refused('would-lose-quorum', 'No member that holds the data would be left.')
 }
 
 export function settleWish(state: OrderedState): void {
@@ -62,5 +91,8 @@ export function settleWish(state: OrderedState): void {
   const isDone = isFulfilled(epoch.configuration, wish.control)
   if (!isDone && epoch.leads && state.ticks < wish.untilTick) return
   state.wish = null
-  state.out.controls.push({ token: wish.token, outcome: isDone ? { kind: 'done' } : { kind: 'unknown', why: epoch.leads ? 'timed-out' : 'leadership-lost' } })
+  state.out.controls.push({
+    token: wish.token,
+    outcome: isDone ? { kind: 'done' } : { kind: 'unknown', why: epoch.leads ? 'timed-out' : 'leadership-lost' },
+  })
 }

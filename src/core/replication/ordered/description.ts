@@ -3,9 +3,19 @@ import { LEADER_OPTIONS, type ProtocolDescription } from '../../machine'
 const { snapshotAfterEntries, inflightBytesMax } = LEADER_OPTIONS
 
 const ORDERED = {
-  sizes: [1, 3, 5, 7], mayLie: false, configurationGroup: true, refusesOldCopies: true, easyRatePerSecond: 200, members: ['voter', 'witness'], epoch: 'configuration', roles: {},
+  sizes: [1, 3, 5, 7],
+  mayLie: false,
+  configurationGroup: true,
+  refusesOldCopies: true,
+  easyRatePerSecond: 200,
+  members: ['voter', 'witness'],
+  epoch: 'configuration',
+  roles: {},
   unsupported: {
-    'restart-terms': { message: 'The epochs of a configuration cannot be used up.', hint: 'Bring members back until enough answer.' },
+    'restart-terms': {
+      message: 'The epochs of a configuration cannot be used up.',
+      hint: 'Bring members back until enough answer.',
+    },
   },
   options: { snapshotAfterEntries, inflightBytesMax },
 } as const

@@ -1,4 +1,7 @@
-/** A member's part in one epoch. All of it is made anew with each configuration, so nothing that was said in an earlier epoch counts. */
+/**
+ * A member's part in one epoch. All of it is made anew with each configuration, so nothing that was said in an earlier
+ * epoch counts.
+ */
 import { Inflights } from '../../base'
 import { ReadRounds } from '../../log'
 import type { MachineConfig, MachineLimits, SnapshotHead } from '../../machine'
@@ -55,7 +58,10 @@ export class Epoch {
   readonly partners: readonly string[]
   readonly isMember: boolean
   readonly isOnRoster: boolean
-  /** A member that has not restarted since the configuration was made. After a restart it no longer knows what it sent or asked for. */
+  /**
+   * A member that has not restarted since the configuration was made. After a restart it no longer knows what it sent
+   * or asked for.
+   */
   readonly isSeated: boolean
   readonly leads: boolean
   readonly reads: boolean
@@ -74,7 +80,11 @@ export class Epoch {
   /** Ticks for which reads have waited without a confirmed round. */
   readsWaitedTicks = 0
 
-  constructor(configuration: Configuration, self: { readonly config: MachineConfig; readonly route: Route; readonly life: number }, committed: number) {
+  constructor(
+    configuration: Configuration,
+    self: { readonly config: MachineConfig; readonly route: Route; readonly life: number },
+    committed: number,
+  ) {
     const { nodeId, limits } = self.config
     const ids = configuration.members.map(({ id }) => id)
     const place = ids.indexOf(nodeId)
@@ -84,7 +94,7 @@ export class Epoch {
     this.claims = claimsOf(configuration)
     this.first = ids[0] ?? null
     this.reader = ids.at(isLine ? -1 : 0) ?? null
-    this.sender = place === 0 ? null : isLine ? ids[place - 1] ?? this.reader : this.first
+    this.sender = place === 0 ? null : isLine ? (ids[place - 1] ?? this.reader) : this.first
     this.others = ids.filter((id) => id !== nodeId)
     this.isMember = place >= 0
     this.isOnRoster = configuration.roster.some(({ id }) => id === nodeId)
@@ -92,7 +102,9 @@ export class Epoch {
     this.leads = this.isSeated && place === 0
     this.reads = this.isSeated && this.reader === nodeId
     const sendsTo = this.isSeated && isLine ? ids.slice(place + 1, place + 2) : this.leads ? this.others : []
-    this.partners = this.others.filter((id) => this.reads || id === this.reader || id === this.sender || sendsTo.includes(id))
+    this.partners = this.others.filter(
+      (id) => this.reads || id === this.reader || id === this.sender || sendsTo.includes(id),
+    )
     this.receivers = sendsTo.map((id) => new Receiver(id, committed + 1, limits))
     this.matched = committed
   }

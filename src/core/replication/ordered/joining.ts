@@ -1,4 +1,7 @@
-/** A member that was left out comes back: the reader feeds it, then commits wait for it, and only then is the configuration asked to take it in. */
+/**
+ * A member that was left out comes back: the reader feeds it, then commits wait for it, and only then is the
+ * configuration asked to take it in.
+ */
 import { Receiver, type Joiner } from './epoch'
 import { answers } from './presence'
 import { probe } from './replication'
@@ -44,7 +47,12 @@ function addJoiners(state: OrderedState): void {
     const receiver = new Receiver(id, Math.min(alive.committed, log.committed) + 1, state.config.limits)
     receiver.counts = false
     epoch.receivers.push(receiver)
-    epoch.joiners.set(id, { id, life: alive.life, receiver, lap: { target: log.committed, startedAtTick: state.ticks } })
+    epoch.joiners.set(id, {
+      id,
+      life: alive.life,
+      receiver,
+      lap: { target: log.committed, startedAtTick: state.ticks },
+    })
     probe(state, receiver)
   }
 }

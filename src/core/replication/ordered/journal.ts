@@ -18,7 +18,10 @@ export class Journal extends EntryLog {
   readonly writes: Write[] = []
   #configuration: Configuration | null = null
   #isCut = false
-  /** The commit index on disk. It is only a hint: it saves work after a restart, and shows up a member that has lost data. */
+  /**
+   * The commit index on disk. It is only a hint: it saves work after a restart, and shows up a member that has lost
+   * data.
+   */
   #hint = { index: this.committed, atTick: 0, isDue: false }
 
   get hasToWrite(): boolean {
@@ -44,7 +47,11 @@ export class Journal extends EntryLog {
   takeWrite(tick: number, recordBytesMax: number): Persist | null {
     if (!this.hasToWrite) return null
     const configuration = this.#configuration
-    const all = runsOf(this.takeUnpersisted(), recordBytesMax).map((entries): Written => ({ kind: 'entries', index: present(entries[0], 'no run is empty').index, entries }))
+    const all = runsOf(this.takeUnpersisted(), recordBytesMax).map((entries): Written => ({
+      kind: 'entries',
+      index: present(entries[0], 'no run is empty').index,
+      entries,
+    }))
     const marks = all.filter((written) => written.kind === 'entries')
     if (this.#isCut) all.push({ kind: 'cut', index: this.lastIndex })
     if (configuration !== null) all.push({ kind: 'configuration', configuration })

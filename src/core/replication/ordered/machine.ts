@@ -1,7 +1,22 @@
-/** Primary-backup and chain behind the contract of all protocols. Inputs change the state; `drain` draws the consequences, once for the whole turn. */
+/**
+ * Primary-backup and chain behind the contract of all protocols. Inputs change the state; `drain` draws the
+ * consequences, once for the whole turn.
+ */
 import { ok, present } from '../../base'
 import { entryBytes, EntryLocations, type Entry } from '../../log'
-import type { Committed, Control, Effects, LogEntryView, LogRecord, MachineStatus, Protocol, ProtocolMachine, ReadAnswer, RecordLocation, SnapshotHead } from '../../machine'
+import type {
+  Committed,
+  Control,
+  Effects,
+  LogEntryView,
+  LogRecord,
+  MachineStatus,
+  Protocol,
+  ProtocolMachine,
+  ReadAnswer,
+  RecordLocation,
+  SnapshotHead,
+} from '../../machine'
 import type { GroupObservation, MemberClaim } from '../../observation'
 import { beginControl, settleWish } from './controls'
 import { describe } from './describe'
@@ -17,7 +32,7 @@ import { commitAndReport, passOn, propose, tickReplication } from './replication
 import { installed } from './snapshots'
 import { OrderedState, Output } from './state'
 
-const ROUTES = { 'primary-backup': 'star', 'chain': 'line' } as const
+const ROUTES = { 'primary-backup': 'star', chain: 'line' } as const
 export type OrderedName = keyof typeof ROUTES
 
 export const orderedProtocol = (name: OrderedName): Protocol<OrderedMachine> => ({
@@ -30,7 +45,9 @@ export const orderedProtocol = (name: OrderedName): Protocol<OrderedMachine> => 
       snapshot: (head) => recovery.snapshot(head),
       finish: () => {
         const found = recovery.finish()
-        return found.ok ? ok(new OrderedMachine(new OrderedState(config, ROUTES[name], found.value, locations), locations)) : found
+        return found.ok
+          ? ok(new OrderedMachine(new OrderedState(config, ROUTES[name], found.value, locations), locations))
+          : found
       },
     }
   },
@@ -47,7 +64,8 @@ export class OrderedMachine implements ProtocolMachine {
     this.#locations = locations
     meetPeers(state)
     // The configuration on disk may name members that this process was not started with.
-    if (state.epoch.number > 0) this.#input().out.events.push({ kind: 'members-changed', members: this.members, index: state.log.committed })
+    if (state.epoch.number > 0)
+      this.#input().out.events.push({ kind: 'members-changed', members: this.members, index: state.log.committed })
   }
 
   /** What checks of invariants look at. */
@@ -154,7 +172,11 @@ export class OrderedMachine implements ProtocolMachine {
 
   drain(): Effects {
     const state = this.#state
-    const { log, isInstalling, config: { limits } } = state
+    const {
+      log,
+      isInstalling,
+      config: { limits },
+    } = state
     if (!isInstalling && state.durable.epoch > state.epoch.number) adopt(state)
     if (!isInstalling && state.epoch.takesPart) {
       commitAndReport(state)
@@ -165,7 +187,19 @@ export class OrderedMachine implements ProtocolMachine {
     const apply = isInstalling ? [] : log.takeCommitted(limits.applyBytesMax).map((entry) => this.#toCommitted(entry))
     state.out = new Output()
     this.#hasInput = false
-    return { persist: log.takeWrite(state.ticks, limits.appendBytesMax), send, reconfigure, install, apply, checkpoint: false, refused, safeReads, droppedReads, controls, events }
+    return {
+      persist: log.takeWrite(state.ticks, limits.appendBytesMax),
+      send,
+      reconfigure,
+      install,
+      apply,
+      checkpoint: false,
+      refused,
+      safeReads,
+      droppedReads,
+      controls,
+      events,
+    }
   }
 
   #toCommitted(entry: Entry): Committed {
@@ -182,8 +216,16 @@ export class OrderedMachine implements ProtocolMachine {
   status(): MachineStatus {
     const { log, epoch, role, leaderId, takesWrites } = this.#state
     return {
-      role, isLeader: takesWrites, term: epoch.number, leaderId, firstIndex: log.firstIndex, lastIndex: log.lastIndex, lastTerm: log.lastTerm,
-      persistedIndex: log.persisted, committedIndex: log.committed, appliedIndex: log.applied,
+      role,
+      isLeader: takesWrites,
+      term: epoch.number,
+      leaderId,
+      firstIndex: log.firstIndex,
+      lastIndex: log.lastIndex,
+      lastTerm: log.lastTerm,
+      persistedIndex: log.persisted,
+      committedIndex: log.committed,
+      appliedIndex: log.applied,
     }
   }
 
@@ -196,7 +238,8 @@ export class OrderedMachine implements ProtocolMachine {
     const [first, end] = [Math.max(from, log.firstIndex), Math.min(to, log.lastIndex + 1)]
     const views: LogEntryView[] = []
     while (first + views.length < end) {
-      for (const entry of log.slice(first + views.length, end, Infinity)) views.push({ index: entry.index, term: entry.term, kind: entry.kind, command: commandOf(entry) })
+      for (const entry of log.slice(first + views.length, end, Infinity))
+        views.push({ index: entry.index, term: entry.term, kind: entry.kind, command: commandOf(entry) })
     }
     return views
   }

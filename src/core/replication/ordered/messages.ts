@@ -1,4 +1,7 @@
-/** What members say to each other, and its bytes: the kind, the sender's epoch, the numbers, then what else the kind carries. */
+/**
+ * What members say to each other, and its bytes: the kind, the sender's epoch, the numbers, then what else the kind
+ * carries.
+ */
 import { ByteWriter, readWhole, type ByteReader } from '../../base'
 import { readEntries, writeEntries, type Entry } from '../../log'
 import type { SnapshotHead } from '../../machine'
@@ -6,15 +9,15 @@ import type { SnapshotHead } from '../../machine'
 /** The numbers of each kind. Both orders are the wire format: only ever append a kind. */
 const NUMBERS = {
   /** To everybody, with each heartbeat. `hearsYou`, and `isInTouch` with all members in both directions, are 0 or 1. */
-  'alive': ['life', 'lastIndex', 'lastEpoch', 'committed', 'hearsYou', 'isInTouch'],
+  alive: ['life', 'lastIndex', 'lastEpoch', 'committed', 'hearsYou', 'isInTouch'],
   /** `attempt` rises each time the sender goes back. */
-  'entries': ['attempt', 'previous', 'previousEpoch', 'committed'],
+  entries: ['attempt', 'previous', 'previousEpoch', 'committed'],
   /** Durable and matched in this epoch: up to `own` here, and up to `index` at all behind this member too. */
-  'stored': ['index', 'own'],
+  stored: ['index', 'own'],
   /** The entries of `attempt` do not fit: go on after `index`. */
-  'behind': ['attempt', 'index'],
-  'confirm': ['round'],
-  'confirmed': ['round'],
+  behind: ['attempt', 'index'],
+  confirm: ['round'],
+  confirmed: ['round'],
   'read-request': ['id'],
   'read-response': ['id', 'index'],
   'snapshot-chunk': ['chunk'],
@@ -23,13 +26,16 @@ const NUMBERS = {
 } as const
 
 interface Payloads {
-  'entries': { readonly entries: readonly Entry[] }
+  entries: { readonly entries: readonly Entry[] }
   'snapshot-chunk': { readonly head: SnapshotHead; readonly data: Uint8Array }
 }
 
 type Kind = keyof typeof NUMBERS
 export type Message<Of extends Kind = Kind> = {
-  [Each in Kind]: { readonly kind: Each; readonly epoch: number } & Readonly<Record<(typeof NUMBERS)[Each][number], number>> & (Each extends keyof Payloads ? Payloads[Each] : unknown)
+  [Each in Kind]: { readonly kind: Each; readonly epoch: number } & Readonly<
+    Record<(typeof NUMBERS)[Each][number], number>
+  > &
+    (Each extends keyof Payloads ? Payloads[Each] : unknown)
 }[Of]
 
 const KINDS = Object.keys(NUMBERS) as readonly Kind[]
@@ -46,21 +52,33 @@ export function encodeMessage(message: Message): Uint8Array {
   if (message.kind === 'entries') writeEntries(writer, message.entries)
   if (message.kind === 'snapshot-chunk') {
     const { head, data } = message
-    writer.varint(head.index).varint(head.stateBytes).varint(head.chunks).text(head.stateHash).sized(head.meta).sized(data)
+    writer
+      .varint(head.index)
+      .varint(head.stateBytes)
+      .varint(head.chunks)
+      .text(head.stateHash)
+      .sized(head.meta)
+      .sized(data)
   }
   return writer.bytes
 }
 
 /** Returns null unless the frame is exactly one message. Data are views of the frame. */
-export const decodeMessage = (frame: Uint8Array): Message | null => readWhole(frame, (reader) => {
-  const kind = KINDS[reader.byte() - 1]
-  if (kind === undefined) return null
-  const fields: Record<string, unknown> = { kind, epoch: reader.varint() }
-  for (const name of NUMBERS[kind]) fields[name] = reader.varint()
-  if (kind === 'entries') fields['entries'] = readEntries(reader)
-  if (kind === 'snapshot-chunk') Object.assign(fields, { head: readHead(reader), data: reader.sized() })
-  return fields['entries'] === null ? null : fields as Message
-})
+export const decodeMessage = (frame: Uint8Array): Message | null =>
+  readWhole(frame, (reader) => {
+    const kind = KINDS[reader.byte() - 1]
+    if (kind === undefined) return null
+    const fields: Record<string, unknown> = { kind, epoch: reader.varint() }
+    for (const name of NUMBERS[kind]) fields[name] = reader.varint()
+    if (kind === 'entries') fields['entries'] = readEntries(reader)
+    if (kind === 'snapshot-chunk') Object.assign(fields, { head: readHead(reader), data: reader.sized() })
+    return fields['entries'] === null ? null : (fields as Message)
+  })
 
-const readHead = (reader: ByteReader): SnapshotHead =>
-  ({ index: reader.varint(), stateBytes: reader.varint(), chunks: reader.varint(), stateHash: reader.text(), meta: reader.sized() })
+const readHead = (reader: ByteReader): SnapshotHead => ({
+  index: reader.varint(),
+  stateBytes: reader.varint(),
+  chunks: reader.varint(),
+  stateHash: reader.text(),
+  meta: reader.sized(),
+})

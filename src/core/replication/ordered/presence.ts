@@ -1,8 +1,12 @@
-/** Who answers. Everybody on the roster sends heartbeats to everybody else, so that any member can name a configuration that works. */
+/**
+ * Who answers. Everybody on the roster sends heartbeats to everybody else, so that any member can name a configuration
+ * that works.
+ */
 import type { Message } from './messages'
 import type { OrderedState, Peer } from './state'
 
-const isHeard = ({ ticks, config }: OrderedState, peer: Peer): boolean => peer.alive !== null && ticks - peer.heardAtTick <= config.timing.electionTicks
+const isHeard = ({ ticks, config }: OrderedState, peer: Peer): boolean =>
+  peer.alive !== null && ticks - peer.heardAtTick <= config.timing.electionTicks
 
 /** False after an election timeout of silence, and for a peer that stays deaf or in another epoch. */
 export function answers(state: OrderedState, id: string): boolean {
@@ -16,7 +20,16 @@ export function answers(state: OrderedState, id: string): boolean {
 export function ownHeartbeat(state: OrderedState, hearsYou = true): Message<'alive'> {
   const { log, epoch, life } = state
   const isInTouch = epoch.others.every((id) => answers(state, id) && state.peers.get(id)?.alive?.hearsYou === 1)
-  return { kind: 'alive', epoch: epoch.number, life, lastIndex: log.lastIndex, lastEpoch: log.lastTerm, committed: log.committed, hearsYou: Number(hearsYou), isInTouch: Number(isInTouch) }
+  return {
+    kind: 'alive',
+    epoch: epoch.number,
+    life,
+    lastIndex: log.lastIndex,
+    lastEpoch: log.lastTerm,
+    committed: log.committed,
+    hearsYou: Number(hearsYou),
+    isInTouch: Number(isInTouch),
+  }
 }
 
 export function sendHeartbeats(state: OrderedState): void {
@@ -24,7 +37,8 @@ export function sendHeartbeats(state: OrderedState): void {
 }
 
 /** A member whose disk hangs holds up every write. It falls silent, so that the others leave it out. */
-export const isDiskStuck = ({ log, ticks, patienceTicks }: OrderedState): boolean => ticks - (log.writes[0]?.startedAtTick ?? ticks) > patienceTicks
+export const isDiskStuck = ({ log, ticks, patienceTicks }: OrderedState): boolean =>
+  ticks - (log.writes[0]?.startedAtTick ?? ticks) > patienceTicks
 
 /** The others may share the disk, so their silence meanwhile is not held against them. */
 export function tickStuck(state: OrderedState): void {
@@ -36,5 +50,10 @@ export function tickStuck(state: OrderedState): void {
 export function meetPeers(state: OrderedState): void {
   const { ticks, peers, epoch, config } = state
   const others = epoch.isOnRoster ? epoch.configuration.roster.filter(({ id }) => id !== config.nodeId) : []
-  state.peers = new Map(others.map(({ id }) => [id, { heardAtTick: ticks, alive: null, hasEnded: false, ...peers.get(id), agreedAtTick: ticks }]))
+  state.peers = new Map(
+    others.map(({ id }) => [
+      id,
+      { heardAtTick: ticks, alive: null, hasEnded: false, ...peers.get(id), agreedAtTick: ticks },
+    ]),
+  )
 }

@@ -1,20 +1,22 @@
 /**
- * Linearizable reads. The reader notes what is committed, and then has every other member confirm the epoch: a later epoch can commit only after
- * one of them has left this one. Any other member asks the reader for the index.
+ * Linearizable reads. The reader notes what is committed, and then has every other member confirm the epoch: a later
+ * epoch can commit only after one of them has left this one. Any other member asks the reader for the index.
  */
 import type { ReadAnswer } from '../../machine'
 import type { Epoch } from './epoch'
 import type { Message } from './messages'
 import type { OrderedState } from './state'
 
-const isFull = (state: OrderedState): boolean => state.epoch.rounds.waiting + state.remoteReads.waiting >= state.config.limits.readsWaitingMax
+const isFull = (state: OrderedState): boolean =>
+  state.epoch.rounds.waiting + state.remoteReads.waiting >= state.config.limits.readsWaitingMax
 
 /** A joiner that counts confirms too: it may be a member already, and even the only one. */
 const confirmers = ({ others, joiner }: Epoch): readonly string[] => (joiner !== null ? [...others, joiner.id] : others)
 
 export function read(state: OrderedState, token: number, here: boolean): ReadAnswer {
   const { epoch } = state
-  if (!epoch.isSeated || state.isStranded || !(here || epoch.leads || epoch.reads)) return { kind: 'not-leader', leaderId: state.leaderId }
+  if (!epoch.isSeated || state.isStranded || !(here || epoch.leads || epoch.reads))
+    return { kind: 'not-leader', leaderId: state.leaderId }
   if (isFull(state)) return { kind: 'busy' }
   if (epoch.reads) epoch.rounds.add(token, 0)
   else state.remoteReads.add(token)
@@ -25,13 +27,16 @@ export function read(state: OrderedState, token: number, here: boolean): ReadAns
 export function serveReads(state: OrderedState): void {
   const { epoch, remoteReads } = state
   const { rounds } = epoch
-  if (remoteReads.hasCollected && epoch.reader !== null) state.send(epoch.reader, { kind: 'read-request', epoch: epoch.number, id: remoteReads.ask(state.ticks, 0) })
+  if (remoteReads.hasCollected && epoch.reader !== null)
+    state.send(epoch.reader, { kind: 'read-request', epoch: epoch.number, id: remoteReads.ask(state.ticks, 0) })
   if (rounds.waiting === 0) return
   if (rounds.hasCollected && state.knowsCommitted) {
     rounds.begin(state.log.committed, state.ticks)
     askToConfirm(state)
   }
-  for (const { index, tokens, askers } of rounds.takeUpTo(Math.min(...confirmers(epoch).map((id) => epoch.confirmed.get(id) ?? 0)))) {
+  for (const { index, tokens, askers } of rounds.takeUpTo(
+    Math.min(...confirmers(epoch).map((id) => epoch.confirmed.get(id) ?? 0)),
+  )) {
     epoch.readsWaitedTicks = 0
     if (tokens.length > 0) state.out.safeReads.push({ index, tokens })
     for (const { to, id } of askers) state.send(to, { kind: 'read-response', epoch: epoch.number, id, index })
@@ -41,13 +46,19 @@ export function serveReads(state: OrderedState): void {
 function askToConfirm(state: OrderedState): void {
   const { epoch } = state
   const round = epoch.rounds.unconfirmed
-  for (const id of confirmers(epoch)) if ((epoch.confirmed.get(id) ?? 0) < round) state.send(id, { kind: 'confirm', epoch: epoch.number, round })
+  for (const id of confirmers(epoch))
+    if ((epoch.confirmed.get(id) ?? 0) < round) state.send(id, { kind: 'confirm', epoch: epoch.number, round })
 }
 
-export function receiveOfReads(state: OrderedState, from: string, message: Message<'confirm' | 'confirmed' | 'read-request' | 'read-response'>): void {
+export function receiveOfReads(
+  state: OrderedState,
+  from: string,
+  message: Message<'confirm' | 'confirmed' | 'read-request' | 'read-response'>,
+): void {
   const { epoch } = state
   if (message.kind === 'confirm') state.send(from, { ...message, kind: 'confirmed' })
-  else if (message.kind === 'confirmed') epoch.confirmed.set(from, Math.max(epoch.confirmed.get(from) ?? 0, message.round))
+  else if (message.kind === 'confirmed')
+    epoch.confirmed.set(from, Math.max(epoch.confirmed.get(from) ?? 0, message.round))
   else if (message.kind === 'read-response') {
     const asked = state.remoteReads.answered(message.id)
     if (asked === null) return

@@ -1,4 +1,7 @@
-/** A message comes in. What no correct member can say is refused and counted; what is of another epoch only shows that its sender lives. */
+/**
+ * A message comes in. What no correct member can say is refused and counted; what is of another epoch only shows that
+ * its sender lives.
+ */
 import { EPOCHS_RISE, frameRefused, type FrameRefusal } from '../../machine'
 import { epochOf, type Message } from './messages'
 import { isDiskStuck } from './presence'
@@ -28,55 +31,97 @@ export function receive(state: OrderedState, from: string, message: Message): vo
 function handle(state: OrderedState, from: string, message: Exclude<Message, { kind: 'alive' }>): void {
   const receiver = state.epoch.receivers.find(({ id }) => id === from)
   switch (message.kind) {
-    case 'entries': return receiveEntries(state, from, message)
-    case 'snapshot-chunk': return receiveChunk(state, from, message)
-    case 'stored': return receiver && receiveStored(state, receiver, message)
-    case 'behind': return receiver && receiveBehind(receiver, message)
-    case 'snapshot-response': return receiver && receiveSnapshotResponse(state, receiver, message)
-    default: return receiveOfReads(state, from, message)
+    case 'entries':
+      return receiveEntries(state, from, message)
+    case 'snapshot-chunk':
+      return receiveChunk(state, from, message)
+    case 'stored':
+      return receiver && receiveStored(state, receiver, message)
+    case 'behind':
+      return receiver && receiveBehind(receiver, message)
+    case 'snapshot-response':
+      return receiver && receiveSnapshotResponse(state, receiver, message)
+    default:
+      return receiveOfReads(state, from, message)
   }
 }
 
-const unless = (isPossible: boolean, refusal: FrameRefusal = 'contradiction'): FrameRefusal | null => (isPossible ? null : refusal)
+const unless = (isPossible: boolean, refusal: FrameRefusal = 'contradiction'): FrameRefusal | null =>
+  isPossible ? null : refusal
 
 /** Returns what is wrong with a message of any epoch; null if nothing is. */
 function flawOf(state: OrderedState, message: Message): FrameRefusal | null {
   const { epoch } = message
   if (epoch > state.epoch.number + EPOCHS_RISE.atOnce) return 'epoch-out-of-reach'
-  const reach = (index: number): FrameRefusal | null => unless(state.indexes.has(index, state.ticks, false), 'index-out-of-reach')
+  const reach = (index: number): FrameRefusal | null =>
+    unless(state.indexes.has(index, state.ticks, false), 'index-out-of-reach')
   switch (message.kind) {
-    case 'alive': return reach(message.lastIndex) ?? unless(message.committed <= message.lastIndex && message.lastEpoch <= epoch && message.life > 0)
-    case 'stored': return unless(message.index <= message.own)
+    case 'alive':
+      return (
+        reach(message.lastIndex) ??
+        unless(message.committed <= message.lastIndex && message.lastEpoch <= epoch && message.life > 0)
+      )
+    case 'stored':
+      return unless(message.index <= message.own)
     case 'entries': {
       const { previous, previousEpoch, entries } = message
-      const follows = entries.every(({ index, term, kind }, i) => index === previous + i + 1 && term >= previousEpoch && term <= epoch && (kind === 'command' || kind === 'no-op'))
+      const follows = entries.every(
+        ({ index, term, kind }, i) =>
+          index === previous + i + 1 &&
+          term >= previousEpoch &&
+          term <= epoch &&
+          (kind === 'command' || kind === 'no-op'),
+      )
       return reach(Math.max(previous, message.committed)) ?? unless(follows && previousEpoch <= epoch)
     }
     case 'snapshot-chunk': {
       const { head, chunk, data } = message
-      return reach(head.index) ?? unless(head.chunks > 0 && data.length > 0, 'no-data') ?? unless(chunk < head.chunks && data.length <= head.stateBytes && epochOf(head) > 0 && epochOf(head) <= epoch)
+      return (
+        reach(head.index) ??
+        unless(head.chunks > 0 && data.length > 0, 'no-data') ??
+        unless(chunk < head.chunks && data.length <= head.stateBytes && epochOf(head) > 0 && epochOf(head) <= epoch)
+      )
     }
-    default: return null
+    default:
+      return null
   }
 }
 
 function refusalInEpoch(state: OrderedState, from: string, message: Message): FrameRefusal | null {
   const { epoch, log } = state
   switch (message.kind) {
-    case 'entries': return unless(from === epoch.sender, 'second-leader') ?? unless(agreesWithMatched(state, message))
-    case 'snapshot-chunk': return unless(from === epoch.sender, 'second-leader')
-    case 'stored': return unless(message.own <= log.lastIndex, 'index-out-of-reach')
-    case 'behind': return unless(message.index <= log.lastIndex, 'index-out-of-reach')
-    case 'confirm': return unless(from === epoch.reader, 'second-leader')
-    case 'confirmed': return unless(message.round <= epoch.rounds.newest)
-    case 'read-request': return unless(epoch.reads)
-    case 'read-response': return unless(from === epoch.reader, 'second-leader') ?? unless(message.index <= log.lastIndex, 'index-out-of-reach')
-    default: return null
+    case 'entries':
+      return unless(from === epoch.sender, 'second-leader') ?? unless(agreesWithMatched(state, message))
+    case 'snapshot-chunk':
+      return unless(from === epoch.sender, 'second-leader')
+    case 'stored':
+      return unless(message.own <= log.lastIndex, 'index-out-of-reach')
+    case 'behind':
+      return unless(message.index <= log.lastIndex, 'index-out-of-reach')
+    case 'confirm':
+      return unless(from === epoch.reader, 'second-leader')
+    case 'confirmed':
+      return unless(message.round <= epoch.rounds.newest)
+    case 'read-request':
+      return unless(epoch.reads)
+    case 'read-response':
+      return (
+        unless(from === epoch.reader, 'second-leader') ?? unless(message.index <= log.lastIndex, 'index-out-of-reach')
+      )
+    default:
+      return null
   }
 }
 
 /** A sender never takes back what is matched. The last entry that both speak of stands for all before it. */
-function agreesWithMatched({ epoch: { matched }, log }: OrderedState, { previous, previousEpoch, entries }: Message<'entries'>): boolean {
+function agreesWithMatched(
+  { epoch: { matched }, log }: OrderedState,
+  { previous, previousEpoch, entries }: Message<'entries'>,
+): boolean {
   const index = Math.min(matched, previous + entries.length)
-  return index < previous || index < log.firstIndex - 1 || log.term(index) === (entries[index - previous - 1]?.term ?? previousEpoch)
+  return (
+    index < previous ||
+    index < log.firstIndex - 1 ||
+    log.term(index) === (entries[index - previous - 1]?.term ?? previousEpoch)
+  )
 }

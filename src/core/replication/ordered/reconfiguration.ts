@@ -1,4 +1,7 @@
-/** When a member asks for a new configuration, which one it asks for, and how it adopts what the configuration group has decided. */
+/**
+ * When a member asks for a new configuration, which one it asks for, and how it adopts what the configuration group has
+ * decided.
+ */
 import { decodeConfiguration, encodeConfiguration, type Configuration, type Seat } from './configuration'
 import { settleWish, withControl } from './controls'
 import { Epoch } from './epoch'
@@ -16,10 +19,18 @@ function isBroken(state: OrderedState): boolean {
     const alive = state.peers.get(id)?.alive
     return alive?.epoch === number && alive.life !== life
   }
-  return !isSeated || partners.some((id) => !answers(state, id)) || configuration.members.some(hasRestarted) || (joiner !== null && isGone(state, joiner))
+  return (
+    !isSeated ||
+    partners.some((id) => !answers(state, id)) ||
+    configuration.members.some(hasRestarted) ||
+    (joiner !== null && isGone(state, joiner))
+  )
 }
 
-/** Asks again with every heartbeat while there is a reason. Only members ask: no other is known to hold what is committed. */
+/**
+ * Asks again with every heartbeat while there is a reason. Only members ask: no other is known to hold what is
+ * committed.
+ */
 export function tickReconfiguration(state: OrderedState): void {
   if (state.told.epoch > state.epoch.number) return
   state.brokenTicks = state.epoch.isMember && isBroken(state) ? state.brokenTicks + 1 : 0
@@ -29,7 +40,13 @@ export function tickReconfiguration(state: OrderedState): void {
 /** Asks without waiting for a heartbeat, if the process of a partner has just ended. */
 export function askIfEnded(state: OrderedState): void {
   const { epoch, peers, isStranded } = state
-  if (state.told.epoch === epoch.number && epoch.isMember && !isStranded && epoch.partners.some((id) => peers.get(id)?.hasEnded)) ask(state, true)
+  if (
+    state.told.epoch === epoch.number &&
+    epoch.isMember &&
+    !isStranded &&
+    epoch.partners.some((id) => peers.get(id)?.hasEnded)
+  )
+    ask(state, true)
 }
 
 function ask(state: OrderedState, cannotCommit: boolean): void {
@@ -39,22 +56,39 @@ function ask(state: OrderedState, cannotCommit: boolean): void {
   if (!cannotCommit && joins.length === 0 && wish === null) return
   const members = survivors(state)
   if (members.length === 0) return
-  const next: Configuration = { ...configuration, epoch: epoch.number + 1, members: [...members, ...joins], committed: Math.max(configuration.committed, state.log.committed) }
+  const next: Configuration = {
+    ...configuration,
+    epoch: epoch.number + 1,
+    members: [...members, ...joins],
+    committed: Math.max(configuration.committed, state.log.committed),
+  }
   const wished = wish === null ? next : withControl(next, wish.control)
   state.askedAtTick = ticks
-  state.out.reconfigure = { expected: epoch.number === 0 ? null : encodeConfiguration(configuration), next: encodeConfiguration(wished.members.length > 0 ? wished : next) }
+  state.out.reconfigure = {
+    expected: epoch.number === 0 ? null : encodeConfiguration(configuration),
+    next: encodeConfiguration(wished.members.length > 0 ? wished : next),
+  }
 }
 
-/** Returns the members that answer and have lost nothing, in their new order; none while a member may still say its first word. */
+/**
+ * Returns the members that answer and have lost nothing, in their new order; none while a member may still say its
+ * first word.
+ */
 function survivors(state: OrderedState): readonly Seat[] {
-  const { log, peers, epoch: { configuration } } = state
+  const {
+    log,
+    peers,
+    epoch: { configuration },
+  } = state
   const heard = []
   for (const seat of configuration.members.filter(({ id }) => answers(state, id))) {
     const alive = seat.id === state.config.nodeId ? ownHeartbeat(state) : peers.get(seat.id)?.alive
     if (!alive) return []
     heard.push({ ...alive, id: seat.id, isSeated: alive.life === seat.life })
   }
-  const claimed = [...peers].map(([id, { alive }]) => (alive !== null && alive.epoch <= configuration.epoch && answers(state, id) ? alive.committed : 0))
+  const claimed = [...peers].map(([id, { alive }]) =>
+    alive !== null && alive.epoch <= configuration.epoch && answers(state, id) ? alive.committed : 0,
+  )
   const committed = Math.max(configuration.committed, log.committed, ...claimed)
   // A member may come back with an older copy of its disk.
   const whole = heard.filter(({ isSeated, lastIndex }) => isSeated || lastIndex >= committed)
@@ -64,8 +98,11 @@ function survivors(state: OrderedState): readonly Seat[] {
     return []
   }
   if (front.isSeated) return whole
-  // More may be committed than anybody knows. So a member that has restarted stays in front only if no log is newer than its own.
-  const first = whole.reduce((best, each) => ((each.lastEpoch - best.lastEpoch || each.lastIndex - best.lastIndex) > 0 ? each : best))
+  // More may be committed than anybody knows. So a member that has restarted stays in front only if no log is newer
+  // than its own.
+  const first = whole.reduce((best, each) =>
+    (each.lastEpoch - best.lastEpoch || each.lastIndex - best.lastIndex) > 0 ? each : best,
+  )
   return [first, ...whole.filter((each) => each !== first)]
 }
 
@@ -78,7 +115,13 @@ export function told(state: OrderedState, bytes: Uint8Array): void {
 }
 
 export function adopt(state: OrderedState): void {
-  const { log, epoch: before, role, knowsCommitted, out: { events } } = state
+  const {
+    log,
+    epoch: before,
+    role,
+    knowsCommitted,
+    out: { events },
+  } = state
   dropReads(state)
   const epoch = new Epoch(state.durable, state, log.committed)
   const term = epoch.number
@@ -94,7 +137,8 @@ export function adopt(state: OrderedState): void {
   sendHeartbeats(state)
   settleWish(state)
   events.push({ kind: 'term-changed', term }, { kind: 'members-changed', members: epoch.claims, index: log.committed })
-  if (state.role !== role) events.push({ kind: 'role-changed', role: state.role, term, why: 'the configuration has changed' })
+  if (state.role !== role)
+    events.push({ kind: 'role-changed', role: state.role, term, why: 'the configuration has changed' })
   events.push({ kind: 'leader-changed', leaderId: state.leaderId, term })
   if (before.isOnRoster && !epoch.isOnRoster) events.push({ kind: 'removed', index: log.committed })
 }

@@ -1,6 +1,14 @@
 /** What a member writes to its disk, and how it finds its log again. */
 import { ByteWriter, fail, ok, readWhole, type Result } from '../../base'
-import { ENTRIES_RECORD, readEntries, writeEntries, type Entry, type EntryLocations, type FoundLog, type Place } from '../../log'
+import {
+  ENTRIES_RECORD,
+  readEntries,
+  writeEntries,
+  type Entry,
+  type EntryLocations,
+  type FoundLog,
+  type Place,
+} from '../../log'
 import type { LogRecord, RecoveredRecord, SnapshotHead } from '../../machine'
 import { decodeConfiguration, encodeConfiguration, type Configuration } from './configuration'
 import { decodeNumber, encodeNumber, epochOf } from './messages'
@@ -17,7 +25,11 @@ export type Written =
 export function encodeRecord(written: Written): LogRecord {
   const type = TYPES[written.kind]
   if (written.kind === 'configuration') return { type, payload: encodeConfiguration(written.configuration) }
-  return { type, payload: written.kind === 'entries' ? writeEntries(new ByteWriter(), written.entries).bytes : encodeNumber(written.index) }
+  return {
+    type,
+    payload:
+      written.kind === 'entries' ? writeEntries(new ByteWriter(), written.entries).bytes : encodeNumber(written.index),
+  }
 }
 
 export function decodeRecord({ type, payload }: LogRecord): Written | null {
@@ -38,7 +50,8 @@ export interface Found extends FoundLog {
   readonly configuration: Configuration | null
 }
 
-const corrupt = (message: string): Result<never, 'corrupt'> => fail('corrupt', message, 'Replace this member: the others fill a new one.')
+const corrupt = (message: string): Result<never, 'corrupt'> =>
+  fail('corrupt', message, 'Replace this member: the others fill a new one.')
 
 export class Recovery {
   readonly #locations: EntryLocations
@@ -60,7 +73,8 @@ export class Recovery {
     else if (written.kind === 'entries') {
       this.#endAt(written.index - 1)
       this.#locations.note(written.index, record.location)
-      for (const { index, term } of written.entries) if (term !== this.#terms.at(-1)?.term) this.#terms.push({ index, term })
+      for (const { index, term } of written.entries)
+        if (term !== this.#terms.at(-1)?.term) this.#terms.push({ index, term })
       this.#last += written.entries.length
     } else if (written.kind === 'cut') this.#endAt(written.index)
     else this.#committed = written.index
@@ -78,9 +92,13 @@ export class Recovery {
     const { index } = this.#snapshot
     const committed = Math.max(this.#committed, index)
     if (this.#first > index + 1) return corrupt(`Log entries ${index + 1} to ${this.#first - 1} are missing.`)
-    if (committed > this.#last) return corrupt(`Log entries ${this.#last + 1} to ${committed} were committed and are missing.`)
+    if (committed > this.#last)
+      return corrupt(`Log entries ${this.#last + 1} to ${committed} were committed and are missing.`)
     // The epoch of the entry before the first must be known.
-    const begin = this.#first > index ? { firstIndex: this.#first, terms: [this.#snapshot, ...this.#terms] } : { firstIndex: this.#first + 1, terms: this.#terms }
+    const begin =
+      this.#first > index
+        ? { firstIndex: this.#first, terms: [this.#snapshot, ...this.#terms] }
+        : { firstIndex: this.#first + 1, terms: this.#terms }
     return ok({ ...begin, configuration: this.#configuration, lastIndex: this.#last, committed, appliedIndex: index })
   }
 

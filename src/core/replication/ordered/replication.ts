@@ -9,7 +9,11 @@ import type { OrderedState } from './state'
 export function propose(state: OrderedState, data: Uint8Array, token: number): void {
   const { log, out } = state
   if (!state.takesWrites) out.refused.push({ token, refusal: { kind: 'not-leader', leaderId: state.leaderId } })
-  else if (state.proposedBytes >= state.config.limits.uncommittedBytesMax || state.wish?.control.kind === 'transfer-leadership') out.refused.push({ token, refusal: { kind: 'busy' } })
+  else if (
+    state.proposedBytes >= state.config.limits.uncommittedBytesMax ||
+    state.wish?.control.kind === 'transfer-leadership'
+  )
+    out.refused.push({ token, refusal: { kind: 'busy' } })
   else {
     const entry: Entry = { index: log.lastIndex + 1, term: state.epoch.number, kind: 'command', data }
     log.append(entry)
@@ -43,7 +47,15 @@ interface Batch {
 
 function batchFor({ log, epoch }: OrderedState, { next, attempt }: Receiver, entries: readonly Entry[]): Batch {
   const previousEpoch = present(log.term(next - 1), 'the entry before those sent is in the log')
-  const message = { kind: 'entries', epoch: epoch.number, attempt, previous: next - 1, previousEpoch, committed: log.committed, entries } as const
+  const message = {
+    kind: 'entries',
+    epoch: epoch.number,
+    attempt,
+    previous: next - 1,
+    previousEpoch,
+    committed: log.committed,
+    entries,
+  } as const
   return { message, bytes: encodeMessage(message) }
 }
 
@@ -53,15 +65,19 @@ function send(state: OrderedState, receiver: Receiver, { message, bytes }: Batch
   receiver.committedSent = Math.max(receiver.committedSent, message.committed)
 }
 
-/** Sends no entries: the receiver learns what is committed and says where it stands. That makes up for any lost message. */
+/**
+ * Sends no entries: the receiver learns what is committed and says where it stands. That makes up for any lost message.
+ */
 export function probe(state: OrderedState, receiver: Receiver): void {
-  if (receiver.snapshot === null && receiver.next >= state.log.firstIndex) send(state, receiver, batchFor(state, receiver, []))
+  if (receiver.snapshot === null && receiver.next >= state.log.firstIndex)
+    send(state, receiver, batchFor(state, receiver, []))
 }
 
 export function tickReplication(state: OrderedState, isHeartbeat: boolean): void {
   const { log, epoch } = state
   for (const receiver of epoch.receivers) {
-    const mayHaveLost = receiver.stored < receiver.next - 1 || (state.peers.get(receiver.id)?.alive?.committed ?? 0) < log.committed
+    const mayHaveLost =
+      receiver.stored < receiver.next - 1 || (state.peers.get(receiver.id)?.alive?.committed ?? 0) < log.committed
     // In a line, word of a commit comes from behind.
     const hasNews = epoch.reads && receiver.committedSent < log.committed
     if (hasNews || (isHeartbeat && mayHaveLost)) probe(state, receiver)
@@ -70,10 +86,15 @@ export function tickReplication(state: OrderedState, isHeartbeat: boolean): void
   if (epoch.reported?.own !== state.held) epoch.reported = null
 }
 
-export function receiveEntries(state: OrderedState, from: string, { attempt, previous, previousEpoch, committed, entries }: Message<'entries'>): void {
+export function receiveEntries(
+  state: OrderedState,
+  from: string,
+  { attempt, previous, previousEpoch, committed, entries }: Message<'entries'>,
+): void {
   const { log, epoch } = state
   if (state.isInstalling) return
-  if (previous > epoch.matched && log.term(previous) !== previousEpoch) return state.send(from, { kind: 'behind', epoch: epoch.number, attempt, index: epoch.matched })
+  if (previous > epoch.matched && log.term(previous) !== previousEpoch)
+    return state.send(from, { kind: 'behind', epoch: epoch.number, attempt, index: epoch.matched })
   const last = previous + entries.length
   for (const entry of entries) {
     if (entry.index <= epoch.matched || log.term(entry.index) === entry.term) continue
@@ -99,7 +120,9 @@ export function receiveBehind(receiver: Receiver, { attempt, index }: Message<'b
   if (attempt === receiver.attempt && receiver.snapshot === null) receiver.goOnAfter(index)
 }
 
-/** Commits what all hold, and tells the sender. In a line every member can tell, since all before it hold what it holds. */
+/**
+ * Commits what all hold, and tells the sender. In a line every member can tell, since all before it hold what it holds.
+ */
 export function commitAndReport(state: OrderedState): void {
   const { log, epoch, held } = state
   const decides = state.route === 'star' ? epoch.leads : epoch.isSeated

@@ -1,8 +1,21 @@
-/** All that a member knows, and the effects that it has collected in this turn. The rules are in the files beside this one. */
+/**
+ * All that a member knows, and the effects that it has collected in this turn. The rules are in the files beside this
+ * one.
+ */
 import { LogAges, RemoteReads, type LogReader } from '../../log'
 import {
-  INDEXES_RISE, Reach, type Control, type ControlOutcome, type Frame, type MachineConfig, type MachineEvent, type ReceivedSnapshot, type Reconfiguration, type RefusedProposal,
-  type SafeReads, type SnapshotHead,
+  INDEXES_RISE,
+  Reach,
+  type Control,
+  type ControlOutcome,
+  type Frame,
+  type MachineConfig,
+  type MachineEvent,
+  type ReceivedSnapshot,
+  type Reconfiguration,
+  type RefusedProposal,
+  type SafeReads,
+  type SnapshotHead,
 } from '../../machine'
 import type { Route } from '../../observation'
 import { foundingConfiguration, type Configuration } from './configuration'
@@ -60,7 +73,12 @@ export class OrderedState {
   brokenTicks = 0
   askedAtTick = -Infinity
   #hasToldLoss = false
-  incoming: { readonly from: string; readonly head: SnapshotHead; readonly chunks: Uint8Array[]; bytes: number } | null = null
+  incoming: {
+    readonly from: string
+    readonly head: SnapshotHead
+    readonly chunks: Uint8Array[]
+    bytes: number
+  } | null = null
   isInstalling = false
   ticks = 0
   out = new Output()
@@ -120,7 +138,8 @@ export class OrderedState {
 
   /** Gives up the proposals that wait: their entries may or may not be committed. */
   loseProposals(): void {
-    for (const token of this.proposals.values()) this.out.refused.push({ token, refusal: { kind: 'unknown', why: 'leadership-lost' } })
+    for (const token of this.proposals.values())
+      this.out.refused.push({ token, refusal: { kind: 'unknown', why: 'leadership-lost' } })
     this.proposals.clear()
     this.proposedBytes = 0
   }

@@ -1,6 +1,6 @@
 /**
- * Anti-entropy: a member pulls from one peer after the other, and goes down the hash tree wherever their sums differ. At the end of a pass it holds
- * all that the peer held at its beginning.
+ * Anti-entropy: a member pulls from one peer after the other, and goes down the hash tree wherever their sums differ.
+ * At the end of a pass it holds all that the peer held at its beginning.
  */
 import { coversAll, EMPTY_VECTOR, type Vector } from '../../clock'
 import { childrenOf, DEPTH } from './hash-tree'
@@ -39,13 +39,19 @@ export class AntiEntropy {
       if (!member.isHeard(peer)) continue
       const pass = this.#passes.get(peer)
       if (pass) {
-        for (const [request, question] of pass.open) if ((member.ticks - question.atTick) % member.retryTicks === 0) this.#ask(peer, request, question)
+        for (const [request, question] of pass.open)
+          if ((member.ticks - question.atTick) % member.retryTicks === 0) this.#ask(peer, request, question)
       } else if (this.#isDue(peer)) this.#goOn(peer, new Pass())
     }
   }
 
   #isDue(peer: Peer): boolean {
-    const { ticks, replica, isServing, config: { timing } } = this.#member
+    const {
+      ticks,
+      replica,
+      isServing,
+      config: { timing },
+    } = this.#member
     if (!isServing) return !peer.isPulled
     if (ticks % timing.electionTicks !== 0) return false
     const isBehind = !coversAll(replica.holds, this.#heldBefore.get(peer) ?? EMPTY_VECTOR)
@@ -55,8 +61,15 @@ export class AntiEntropy {
 
   compare(peer: Peer, digest: Message<'digest'>): void {
     const { replica, config } = this.#member
-    const found = digest.place.length < DEPTH ? this.#differing(digest) : { places: [], ...replica.page(replica.tree.names(digest.place, digest.from), config.limits.appendBytesMax) }
-    this.#member.send([peer.id], { kind: 'differs', request: digest.request, holds: replica.holds, ...found }, found.entries.length > 0 ? 'state' : 'differs')
+    const found =
+      digest.place.length < DEPTH
+        ? this.#differing(digest)
+        : { places: [], ...replica.page(replica.tree.names(digest.place, digest.from), config.limits.appendBytesMax) }
+    this.#member.send(
+      [peer.id],
+      { kind: 'differs', request: digest.request, holds: replica.holds, ...found },
+      found.entries.length > 0 ? 'state' : 'differs',
+    )
   }
 
   #differing({ place, sums }: Message<'digest'>): Pick<Message<'differs'>, 'entries' | 'places' | 'next'> {
@@ -64,8 +77,11 @@ export class AntiEntropy {
     const entries: Entry[] = []
     const places: string[] = []
     let room = config.limits.appendBytesMax
-    for (const child of childrenOf(place).filter((each, i) => replica.tree.sum(each) !== sums[i] && replica.tree.keys(each) > 0)) {
-      const page = room > 0 && replica.tree.keys(child) <= FEW_KEYS ? replica.page(replica.tree.names(child), room) : null
+    for (const child of childrenOf(place).filter(
+      (each, i) => replica.tree.sum(each) !== sums[i] && replica.tree.keys(each) > 0,
+    )) {
+      const page =
+        room > 0 && replica.tree.keys(child) <= FEW_KEYS ? replica.page(replica.tree.names(child), room) : null
       if (page?.next === '') {
         entries.push(...page.entries)
         for (const entry of page.entries) room -= bytesOf(entry)
@@ -82,7 +98,12 @@ export class AntiEntropy {
     pass.open.delete(request)
     this.#member.replica.merge(entries, this.#member.config.wallMs())
     if (place === '') pass.holds = holds
-    if (place.length < DEPTH) pass.waiting.push(...childrenOf(place).filter((child) => places.includes(child)).map((child) => ({ place: child, from: '' })))
+    if (place.length < DEPTH)
+      pass.waiting.push(
+        ...childrenOf(place)
+          .filter((child) => places.includes(child))
+          .map((child) => ({ place: child, from: '' })),
+      )
     else if (next > from) pass.waiting.push({ place, from: next })
     this.#goOn(peer, pass)
   }
@@ -103,6 +124,12 @@ export class AntiEntropy {
 
   #ask(peer: Peer, request: number, { place, from }: Question): void {
     const { tree } = this.#member.replica
-    this.#member.send([peer.id], { kind: 'digest', request, place, from, sums: place.length < DEPTH ? childrenOf(place).map((child) => tree.sum(child)) : [] })
+    this.#member.send([peer.id], {
+      kind: 'digest',
+      request,
+      place,
+      from,
+      sums: place.length < DEPTH ? childrenOf(place).map((child) => tree.sum(child)) : [],
+    })
   }
 }

@@ -1,18 +1,34 @@
 /**
- * Carries out the requests that this member was asked, each in up to two rounds: ask R members, then store at W. The coordinator merges every answer
- * into its own replica and counts itself in both rounds: nothing that it says leaves before its own disk holds it.
+ * Carries out the requests that this member was asked, each in up to two rounds: ask R members, then store at W. The
+ * coordinator merges every answer into its own replica and counts itself in both rounds: nothing that it says leaves
+ * before its own disk holds it.
  */
 import { coversAll, EMPTY_VECTOR, join, numberOf, type Vector } from '../../clock'
 import { POSITION_STAMP, type StoreOutcome, type StoreRequest } from '../../machine'
 import { BARE, encodeReply, type Query, type Reply } from '../../statemachine'
-import { changed, changeOf, followSession, keyOf, nameAsked, nameChanged, nameOf, openContext, readRequest, replyTo, type Write } from '../keys'
+import {
+  changed,
+  changeOf,
+  followSession,
+  keyOf,
+  nameAsked,
+  nameChanged,
+  nameOf,
+  openContext,
+  readRequest,
+  replyTo,
+  type Write,
+} from '../keys'
 import { needsMeeting, setsMeet } from './description'
 import type { Hints } from './hints'
 import type { Member } from './member'
 import type { Entry, Message, Range } from './messages'
 import { bytesOf, printOf } from './replica'
 
-/** How long a round may take: this many milliseconds, and at least this many election timeouts. A write waits longer, since it cannot be retried. */
+/**
+ * How long a round may take: this many milliseconds, and at least this many election timeouts. A write waits longer,
+ * since it cannot be retried.
+ */
 const PATIENCE = { read: { ms: 1_000, timeouts: 2 }, store: { ms: 3_000, timeouts: 3 } } as const
 /** Bytes that the open rounds may hold. */
 const ROUNDS_BYTES_MAX = 64 * 1024 * 1024
@@ -32,7 +48,12 @@ interface Round {
 }
 
 const only = (name: string): Range => ({ prefix: '', from: name, limit: 0 })
-const answered = (reply: Uint8Array, vector = EMPTY_VECTOR, ageMs: number | null = null): StoreOutcome => ({ kind: 'answered', reply, vector, ageMs })
+const answered = (reply: Uint8Array, vector = EMPTY_VECTOR, ageMs: number | null = null): StoreOutcome => ({
+  kind: 'answered',
+  reply,
+  vector,
+  ageMs,
+})
 
 export class Coordinator {
   readonly #member: Member
@@ -55,7 +76,8 @@ export class Coordinator {
     const asked = readRequest(request.kind, request.bytes)
     if (asked.kind === 'reply') return this.#end(request, answered(asked.reply))
     if (needsMeeting(request.level) && !this.#setsMeet) return this.#end(request, { kind: 'level-refused' })
-    if (![...request.after.keys()].every((id) => member.isMember(id))) return this.#end(request, { kind: 'other-lineage' })
+    if (![...request.after.keys()].every((id) => member.isMember(id)))
+      return this.#end(request, { kind: 'other-lineage' })
     if (!member.isServing) return this.#end(request, { kind: 'not-yet' })
     if (this.#bytes > ROUNDS_BYTES_MAX) return this.#end(request, { kind: 'busy' })
     if (asked.kind === 'query') this.#query(request, asked.query)
@@ -73,7 +95,12 @@ export class Coordinator {
   }
 
   tick(): void {
-    const { ticks, retryTicks, isServing, config: { timing } } = this.#member
+    const {
+      ticks,
+      retryTicks,
+      isServing,
+      config: { timing },
+    } = this.#member
     for (const round of this.#rounds.values()) {
       const age = ticks - round.sinceTick
       const { ms, timeouts } = PATIENCE[round.question.kind]
@@ -92,25 +119,44 @@ export class Coordinator {
       case 'count':
       case 'elements': {
         const range = only(nameAsked(query))
-        return this.#ask(request, range, EMPTY_VECTOR, (answers) => { this.#show(request, this.#own(range).entries, answers, keys.answer(query)) })
+        return this.#ask(request, range, EMPTY_VECTOR, (answers) => {
+          this.#show(request, this.#own(range).entries, answers, keys.answer(query))
+        })
       }
-      case 'list': return this.#scan(request, { ...query, kind: 'scan', prefix: '', to: null })
-      case 'scan': return this.#scan(request, query)
-      default: return this.#end(request, answered(encodeReply(keys.answer(query))))
+      case 'list':
+        return this.#scan(request, { ...query, kind: 'scan', prefix: '', to: null })
+      case 'scan':
+        return this.#scan(request, query)
+      default:
+        return this.#end(request, answered(encodeReply(keys.answer(query))))
     }
   }
 
-  /** Shows keys only as far as the pages of all who answered reach. Each key is read as by `get`; together they are of no single moment. */
+  /**
+   * Shows keys only as far as the pages of all who answered reach. Each key is read as by `get`; together they are of
+   * no single moment.
+   */
   #scan(request: StoreRequest, scan: Scan, limit = Math.min(scan.limit, 2 ** 20) + 1): void {
-    const range = { prefix: nameOf('register', scan.prefix), from: nameOf('register', scan.from < scan.prefix ? scan.prefix : scan.from), limit }
+    const range = {
+      prefix: nameOf('register', scan.prefix),
+      from: nameOf('register', scan.from < scan.prefix ? scan.prefix : scan.from),
+      limit,
+    }
     this.#ask(request, range, EMPTY_VECTOR, (answers) => {
       const own = this.#own(range)
-      const [cut] = [own, ...answers.values()].filter(({ next }) => next > range.from).map(({ next }) => keyOf(next)).filter((key) => scan.to === null || key < scan.to).sort()
+      const [cut] = [own, ...answers.values()]
+        .filter(({ next }) => next > range.from)
+        .map(({ next }) => keyOf(next))
+        .filter((key) => scan.to === null || key < scan.to)
+        .sort()
       const reply = this.#member.replica.keys.answer({ ...scan, to: cut ?? scan.to })
       if (cut === undefined || reply.kind !== 'pairs') this.#show(request, own.entries, answers, reply)
       else if (reply.pairs.length > 0 || reply.more) this.#show(request, own.entries, answers, { ...reply, more: true })
       // Only deleted keys so far.
-      else this.#repair(request, own.entries, answers, () => { this.#scan(request, { ...scan, from: cut }, Math.min(2 * limit, 2 ** 20)) })
+      else
+        this.#repair(request, own.entries, answers, () => {
+          this.#scan(request, { ...scan, from: cut }, Math.min(2 * limit, 2 ** 20))
+        })
     })
   }
 
@@ -120,10 +166,15 @@ export class Coordinator {
 
   #show(request: StoreRequest, entries: readonly Entry[], answers: Answers, reply: Reply): void {
     const position = entries.reduce((vector, { state }) => join(vector, state.context), EMPTY_VECTOR)
-    this.#repair(request, entries, answers, () => { this.#end(request, answered(encodeReply(reply), position, needsMeeting(request.level) ? 0 : null)) })
+    this.#repair(request, entries, answers, () => {
+      this.#end(request, answered(encodeReply(reply), position, needsMeeting(request.level) ? 0 : null))
+    })
   }
 
-  /** Brings members up to what was read: at the strong levels W of them before `done`, else those who answered, without waiting. */
+  /**
+   * Brings members up to what was read: at the strong levels W of them before `done`, else those who answered, without
+   * waiting.
+   */
   #repair(request: StoreRequest, entries: readonly Entry[], answers: Answers, done: () => void): void {
     if (entries.length === 0) return done()
     const prints = (of: readonly Entry[]): string => of.map(({ name, state }) => printOf(name, state)).join()
@@ -131,20 +182,34 @@ export class Coordinator {
     const holders = new Set([...answers].filter(([, answer]) => prints(answer.entries) === own).map(([id]) => id))
     const store = { kind: 'store', request: 0, entries, after: 0, upTo: 0 } as const
     if (needsMeeting(request.level)) return this.#store(request, store, holders, 'not-yet', done)
-    this.#member.send([...answers.keys()].filter((id) => !holders.has(id)), store, 'repair')
+    this.#member.send(
+      [...answers.keys()].filter((id) => !holders.has(id)),
+      store,
+      'repair',
+    )
     done()
   }
 
-  /** A write must follow what its level promises, and its context is believed only as far as members know of those writes. */
+  /**
+   * A write must follow what its level promises, and its context is believed only as far as members know of those
+   * writes.
+   */
   #prepare(request: StoreRequest, write: Write): void {
     const { operation } = write
     const member = this.#member
     const name = nameChanged(operation)
-    const seen = operation.kind === 'replace' && operation.context !== null ? openContext(operation.context, operation.key, member.config.groupId) : EMPTY_VECTOR
-    if (seen === null || ![...seen.keys()].every((id) => member.isMember(id))) return this.#end(request, answered(BARE['bad-context']))
+    const seen =
+      operation.kind === 'replace' && operation.context !== null
+        ? openContext(operation.context, operation.key, member.config.groupId)
+        : EMPTY_VECTOR
+    if (seen === null || ![...seen.keys()].every((id) => member.isMember(id)))
+      return this.#end(request, answered(BARE['bad-context']))
     const asksNobody = request.level === 'eventual' && coversAll(this.#known(only(name), new Map()), seen)
     if (asksNobody) this.#write(request, name, write)
-    else this.#ask(request, only(name), seen, () => { this.#write(request, name, write) })
+    else
+      this.#ask(request, only(name), seen, () => {
+        this.#write(request, name, write)
+      })
   }
 
   #write(request: StoreRequest, name: string, { operation, by }: Write): void {
@@ -154,35 +219,70 @@ export class Coordinator {
     if (typeof change === 'string') return this.#end(request, answered(BARE[change]))
     const [number, atMs] = [after + 1, config.wallMs()]
     const position = new Map([[id, number]])
-    const entry = { name, state: changed(before, change, { dot: { writer: id, number }, stamp: replica.clock.next(atMs), atMs, by }) }
+    const entry = {
+      name,
+      state: changed(before, change, { dot: { writer: id, number }, stamp: replica.clock.next(atMs), atMs, by }),
+    }
     // The number first: if a crash keeps only one of the two records, a number is skipped and none is used twice.
     replica.hold(position)
     replica.put(entry, atMs)
     this.#hints.add(number, name)
     const outcome = answered(encodeReply(replyTo(before, change, replica.keys.rules)), position)
-    this.#store(request, { kind: 'store', request: 0, entries: [entry], after, upTo: number }, new Set<string>(), 'unknown', () => { this.#end(request, outcome) })
+    this.#store(
+      request,
+      { kind: 'store', request: 0, entries: [entry], after, upTo: number },
+      new Set<string>(),
+      'unknown',
+      () => {
+        this.#end(request, outcome)
+      },
+    )
   }
 
   /** Returns the writes that the keys of the range reflect here, after these answers. */
   #known({ from, limit }: Range, answers: Answers): Vector {
     const { holds, keys } = this.#member.replica
-    return [...answers.values()].reduce((vector, answer) => join(vector, answer.holds), limit === 0 ? join(holds, keys.get(from).context) : holds)
+    return [...answers.values()].reduce(
+      (vector, answer) => join(vector, answer.holds),
+      limit === 0 ? join(holds, keys.get(from).context) : holds,
+    )
   }
 
-  /** Asks R members, and more until the range reflects `seen` and the session. If the sets meet, R members know all that a session wrote. */
+  /**
+   * Asks R members, and more until the range reflects `seen` and the session. If the sets meet, R members know all that
+   * a session wrote.
+   */
   #ask(request: StoreRequest, range: Range, seen: Vector, done: (answers: Answers) => void): void {
     const needed = this.#setsMeet ? seen : join(seen, request.after)
     const answers = new Map<string, Message<'has'>>()
     this.#open({
-      request, question: { kind: 'read', request: this.#member.nextRequest(), ...range }, heard: new Set(), answers, expired: { kind: 'not-yet' },
-      isEnough: (members) => members >= this.#member.quorums.read && (needed.size === 0 || coversAll(this.#known(range, answers), needed)),
-      done: () => { done(answers) },
+      request,
+      question: { kind: 'read', request: this.#member.nextRequest(), ...range },
+      heard: new Set(),
+      answers,
+      expired: { kind: 'not-yet' },
+      isEnough: (members) =>
+        members >= this.#member.quorums.read && (needed.size === 0 || coversAll(this.#known(range, answers), needed)),
+      done: () => {
+        done(answers)
+      },
     })
   }
 
-  #store(request: StoreRequest, store: Message<'store'>, heard: Set<string>, expired: 'not-yet' | 'unknown', done: () => void): void {
+  #store(
+    request: StoreRequest,
+    store: Message<'store'>,
+    heard: Set<string>,
+    expired: 'not-yet' | 'unknown',
+    done: () => void,
+  ): void {
     this.#open({
-      request, question: { ...store, request: this.#member.nextRequest() }, heard, answers: new Map(), expired: { kind: expired }, done,
+      request,
+      question: { ...store, request: this.#member.nextRequest() },
+      heard,
+      answers: new Map(),
+      expired: { kind: expired },
+      done,
       isEnough: (members) => members >= this.#member.quorums.write,
     })
   }
@@ -193,14 +293,20 @@ export class Coordinator {
     // A new write goes to all, however few have to confirm it.
     if (!isEnough || (question.kind === 'store' && question.upTo > 0)) this.#send(round)
     if (isEnough) return round.done()
-    const bytes = (question.kind === 'store' ? question.entries : []).reduce((sum, entry) => sum + bytesOf(entry), round.request.bytes.length)
+    const bytes = (question.kind === 'store' ? question.entries : []).reduce(
+      (sum, entry) => sum + bytesOf(entry),
+      round.request.bytes.length,
+    )
     this.#bytes += bytes
     this.#rounds.set(question.request, { ...round, sinceTick: this.#member.ticks, bytes })
   }
 
   /** A read asks those who have answered again: they may have caught up with the session. */
   #send({ question, heard }: Round): void {
-    this.#member.send([...this.#member.peers.keys()].filter((id) => question.kind === 'read' || !heard.has(id)), question)
+    this.#member.send(
+      [...this.#member.peers.keys()].filter((id) => question.kind === 'read' || !heard.has(id)),
+      question,
+    )
   }
 
   #count(round: Round): void {
@@ -216,6 +322,11 @@ export class Coordinator {
 
   #end({ token }: StoreRequest, outcome: StoreOutcome): void {
     const { out, replica } = this.#member
-    out.answer(token, outcome.kind === 'answered' ? { ...outcome, vector: new Map(outcome.vector).set(POSITION_STAMP, replica.clock.last) } : outcome)
+    out.answer(
+      token,
+      outcome.kind === 'answered'
+        ? { ...outcome, vector: new Map(outcome.vector).set(POSITION_STAMP, replica.clock.last) }
+        : outcome,
+    )
   }
 }

@@ -10,10 +10,19 @@ const UNMEASURED = unknown('not-measured')
 export function describe(member: Member, hints: Hints): GroupObservation {
   const { groupId, members } = member.config
   return {
-    groupId, members, rule: member.quorums, role: 'replica', fence: NO_LOG, leaderId: null,
+    groupId,
+    members,
+    rule: member.quorums,
+    role: 'replica',
+    fence: NO_LOG,
+    leaderId: null,
     log: { firstAvailable: NO_LOG, last: NO_LOG, persisted: NO_LOG, committed: NO_LOG, applied: NO_LOG },
     peers: [...member.peers.values()].map((peer) => peerOf(member, hints, peer)),
-    store: { onlyHere: onlyHere(member, hints), conflicts: member.replica.keys.conflicts.describe(), kept: keptOf(member) },
+    store: {
+      onlyHere: onlyHere(member, hints),
+      conflicts: member.replica.keys.conflicts.describe(),
+      kept: keptOf(member),
+    },
     ...(member.replica.stage === 'filling' ? { refill: 'others' } : {}),
   }
 }
@@ -27,10 +36,16 @@ function oldestMs(member: Member, hints: Hints, upTo: number): number | null {
 function peerOf(member: Member, hints: Hints, { id, upTo, said, heardAtTick }: Peer): PeerObservation {
   const ms = oldestMs(member, hints, upTo)
   return {
-    id, stage: 'flushed', position: NO_LOG, flow: ms === null ? 'catchup' : 'streaming',
+    id,
+    stage: 'flushed',
+    position: NO_LOG,
+    flow: ms === null ? 'catchup' : 'streaming',
     lag: {
-      entries: said === null && ms === null ? UNMEASURED : BigInt(Math.max(0, member.number - upTo)), seconds: ms === null ? UNMEASURED : ms / 1000, bytes: UNMEASURED,
-      silentForMs: (member.ticks - (heardAtTick ?? 0)) * member.config.timing.tickMs, basis: 'leader-progress',
+      entries: said === null && ms === null ? UNMEASURED : BigInt(Math.max(0, member.number - upTo)),
+      seconds: ms === null ? UNMEASURED : ms / 1000,
+      bytes: UNMEASURED,
+      silentForMs: (member.ticks - (heardAtTick ?? 0)) * member.config.timing.tickMs,
+      basis: 'leader-progress',
     },
   }
 }
@@ -47,5 +62,10 @@ function onlyHere(member: Member, hints: Hints): StoreObservation['onlyHere'] {
 
 function keptOf({ replica: { keys }, peers }: Member): StoreObservation['kept'] {
   const [oldest = ''] = keys.gone
-  return { updates: keys.gone.size, waitsFor: [...peers.values()].filter(({ settled }) => !coversAll(settled, keys.get(oldest).context)).map(({ id }) => id) }
+  return {
+    updates: keys.gone.size,
+    waitsFor: [...peers.values()]
+      .filter(({ settled }) => !coversAll(settled, keys.get(oldest).context))
+      .map(({ id }) => id),
+  }
 }

@@ -13,7 +13,11 @@ const SIZE = { kind: 'number', unit: 'members', min: 0, max: 7, default: 0, chan
 const OPTIONS = {
   conflicts: { ...CONFLICTS_OPTION, default: 'last-write' },
   read: { ...SIZE, notation: 'read', help: 'quorum: how many members a read asks (R); a majority unless chosen' },
-  write: { ...SIZE, notation: 'write', help: 'quorum: how many members must hold a write (W); a majority unless chosen' },
+  write: {
+    ...SIZE,
+    notation: 'write',
+    help: 'quorum: how many members must hold a write (W); a majority unless chosen',
+  },
   snapshotAfterEntries: LEADER_OPTIONS.snapshotAfterEntries,
 } as const
 
@@ -29,19 +33,35 @@ export const setsMeet = ({ read, write }: Quorums, members: number): boolean => 
 export const needsMeeting = (level: Level): boolean => level === 'strong' || level === 'causal'
 
 export const QUORUM = {
-  title: 'Quorum', sizes: [1, 3, 5, 7], mayLie: false, leaderless: true, easyRatePerSecond: 200, members: ['voter'], epoch: 'configuration', roles: {}, options: OPTIONS,
-  refusesOldCopies: true, copiesMin: (options, members) => quorumsOf(quorumOptionsOf(options), members).write,
+  title: 'Quorum',
+  sizes: [1, 3, 5, 7],
+  mayLie: false,
+  leaderless: true,
+  easyRatePerSecond: 200,
+  members: ['voter'],
+  epoch: 'configuration',
+  roles: {},
+  options: OPTIONS,
+  refusesOldCopies: true,
+  copiesMin: (options, members) => quorumsOf(quorumOptionsOf(options), members).write,
   unsupported: {
-    'change-members': { message: 'The members of a quorum cluster are fixed when it is created.', hint: 'Refill a member that lost its disk, or create another cluster.' },
+    'change-members': {
+      message: 'The members of a quorum cluster are fixed when it is created.',
+      hint: 'Refill a member that lost its disk, or create another cluster.',
+    },
     'transfer-leadership': { message: 'A quorum cluster has no leader.', hint: 'Send requests to any member.' },
-    'recover': { message: 'A quorum cluster needs no forced recovery.', hint: 'Refill the members that lost their disks.' },
+    recover: {
+      message: 'A quorum cluster needs no forced recovery.',
+      hint: 'Refill the members that lost their disks.',
+    },
     'restart-terms': { message: 'A quorum cluster has no terms.', hint: 'Look at what its members say.' },
   },
   refusesLevel: (level, options, members) => {
     const quorums = quorumsOf(quorumOptionsOf(options), members)
     if (!needsMeeting(level) || setsMeet(quorums, members)) return null
     return {
-      code: 'level-refused', message: `The level ${level} needs R + W > N; here R = ${quorums.read}, W = ${quorums.write}, N = ${members}.`,
+      code: 'level-refused',
+      message: `The level ${level} needs R + W > N; here R = ${quorums.read}, W = ${quorums.write}, N = ${members}.`,
       hint: 'Use read-your-writes or eventual, or a cluster with larger R or W.',
     }
   },

@@ -1,4 +1,7 @@
-/** A hash tree over the names of keys. A place is a string of hexadecimal digits: the root has none, and a slot has `DEPTH`. */
+/**
+ * A hash tree over the names of keys. A place is a string of hexadecimal digits: the root has none, and a slot has
+ * `DEPTH`.
+ */
 import { Fingerprint, OrderedKeys } from '../../statemachine'
 
 export const DEPTH = 4
@@ -6,7 +9,8 @@ export const FAN_OUT = 16
 /** Sums and prints have 48 bits, so they add up exactly. */
 const SUM_END = 2 ** 48
 
-export const childrenOf = (place: string): string[] => Array.from({ length: FAN_OUT }, (_, digit) => place + digit.toString(FAN_OUT))
+export const childrenOf = (place: string): string[] =>
+  Array.from({ length: FAN_OUT }, (_, digit) => place + digit.toString(FAN_OUT))
 const slotOf = (name: string): string => new Fingerprint().text(name).finish().toString().slice(0, DEPTH)
 
 export class HashTree {
@@ -30,12 +34,15 @@ export class HashTree {
     if (after === 0) this.#names.delete(slot + name)
     for (let level = 1; level <= DEPTH; level++) {
       const place = slot.slice(0, level)
-      this.#places.set(place, { sum: (this.sum(place) + SUM_END + after - before) % SUM_END, keys: this.keys(place) + Math.sign(after) - Math.sign(before) })
+      this.#places.set(place, {
+        sum: (this.sum(place) + SUM_END + after - before) % SUM_END,
+        keys: this.keys(place) + Math.sign(after) - Math.sign(before),
+      })
     }
   }
 
   /** The names below a place. In a slot they begin at `from`. */
-  * names(place: string, from = ''): Generator<string> {
+  *names(place: string, from = ''): Generator<string> {
     for (const placed of this.#names.from(place + from)) {
       if (!placed.startsWith(place)) return
       yield placed.slice(DEPTH)

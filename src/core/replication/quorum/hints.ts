@@ -1,6 +1,7 @@
 /**
- * Hinted handoff: the coordinator remembers the key of each of its writes until every peer holds it, and sends a peer that is back what it missed.
- * Hints are in memory only and never count towards W. Anti-entropy brings what they no longer cover.
+ * Hinted handoff: the coordinator remembers the key of each of its writes until every peer holds it, and sends a peer
+ * that is back what it missed. Hints are in memory only and never count towards W. Anti-entropy brings what they no
+ * longer cover.
  */
 import type { Member, Peer } from './member'
 
@@ -52,7 +53,12 @@ export class Hints {
     const { replica, config, ticks } = this.#member
     const after = peer.upTo
     const names: string[] = []
-    for (let hint = this.#hints.get(after + 1); hint && names.length < HANDOFF_HINTS_MAX; hint = this.#hints.get(after + 1 + names.length)) names.push(hint.name)
+    for (
+      let hint = this.#hints.get(after + 1);
+      hint && names.length < HANDOFF_HINTS_MAX;
+      hint = this.#hints.get(after + 1 + names.length)
+    )
+      names.push(hint.name)
     const { entries, next } = replica.page(new Set(names), config.limits.appendBytesMax)
     const upTo = after + (next === '' ? names.length : names.indexOf(next))
     this.#sent.set(peer, { upTo, atTick: ticks })

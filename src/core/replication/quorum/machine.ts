@@ -1,6 +1,13 @@
 /** One member of a quorum cluster: docs/protocols/quorum.md. */
 import { coversAll, numberOf, type Vector } from '../../clock'
-import { frameRefused, hostStore, type StoreConfig, type StoreMachine, type StoreOutput, type StoreRequest } from '../../machine'
+import {
+  frameRefused,
+  hostStore,
+  type StoreConfig,
+  type StoreMachine,
+  type StoreOutput,
+  type StoreRequest,
+} from '../../machine'
 import type { GroupObservation } from '../../observation'
 import { KeyStore, warnOfClock, warnOfStranger } from '../keys'
 import { AntiEntropy } from './anti-entropy'
@@ -12,7 +19,8 @@ import { Member, type Peer, type QuorumOptions } from './member'
 import { decodeMessage, type Message } from './messages'
 import { refusalOf, vectorsOf } from './refusal'
 
-export const quorumProtocol = (options: QuorumOptions) => hostStore('quorum', (config, out) => new QuorumMachine(config, out, options))
+export const quorumProtocol = (options: QuorumOptions) =>
+  hostStore('quorum', (config, out) => new QuorumMachine(config, out, options))
 
 export class QuorumMachine extends KeyStore implements StoreMachine {
   readonly member: Member
@@ -57,7 +65,9 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
     if (decoded === null || !member.peers.has(from)) return null
     const { life, message } = decoded
     const vectors = vectorsOf(message, from, member.id)
-    const refusal = isWithinReach(life, numberOf(member.replica.lives, from)) ? refusalOf(member, message, vectors) : 'epoch-out-of-reach'
+    const refusal = isWithinReach(life, numberOf(member.replica.lives, from))
+      ? refusalOf(member, message, vectors)
+      : 'epoch-out-of-reach'
     if (refusal !== null) {
       member.out.tell(frameRefused(from, refusal))
       if (refusal === 'unknown-member') warnOfStranger(member.out, from)
@@ -65,7 +75,11 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
     }
     if (!acceptLife(member, from, life)) return 'late'
     if (message.kind === 'have' && isInTheWay(member, message.yourLife)) beginAgain(member, message.yourLife)
-    else if (member.replica.stage !== 'filling' && vectors.some((vector) => numberOf(vector, member.id) > member.number)) beginAgain(member)
+    else if (
+      member.replica.stage !== 'filling' &&
+      vectors.some((vector) => numberOf(vector, member.id) > member.number)
+    )
+      beginAgain(member)
     else this.#handle(member.peers.get(from) as Peer, message)
     return message.kind
   }
@@ -82,8 +96,15 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
     if (!member.isServing) return
     if ('entries' in message) replica.merge(message.entries, config.wallMs())
     switch (message.kind) {
-      case 'read': return member.send([peer.id], { kind: 'has', request, holds: replica.holds, ...replica.read(message, config.limits.appendBytesMax) })
-      case 'has': return this.#coordinator.heard(peer.id, message)
+      case 'read':
+        return member.send([peer.id], {
+          kind: 'has',
+          request,
+          holds: replica.holds,
+          ...replica.read(message, config.limits.appendBytesMax),
+        })
+      case 'has':
+        return this.#coordinator.heard(peer.id, message)
       case 'store':
         if (message.after <= numberOf(replica.holds, peer.id)) replica.hold(new Map([[peer.id, message.upTo]]))
         return member.send([peer.id], { kind: 'stored', request, upTo: numberOf(replica.holds, peer.id) })
@@ -97,7 +118,14 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
     const { member } = this
     const { holds, floor, clock, lives } = member.replica
     // A member that is being filled confirms nothing, so no floor rises meanwhile.
-    const said = { kind: 'have', request: 0, holds: member.isServing ? holds : floor, floor, stamp: clock.last, wallMs: member.config.wallMs() } as const
+    const said = {
+      kind: 'have',
+      request: 0,
+      holds: member.isServing ? holds : floor,
+      floor,
+      stamp: clock.last,
+      wallMs: member.config.wallMs(),
+    } as const
     for (const id of member.peers.keys()) member.send([id], { ...said, yourLife: numberOf(lives, id) })
   }
 
@@ -106,8 +134,10 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
     warnOfClock(this.member, peer.id, have.wallMs)
     if (have.yourLife !== life) return
     if (this.member.isServing && !coversAll(replica.holds, have.floor)) return beginAgain(this.member)
-    // A write that the peer made before it held a deletion may lose to that deletion: the two have to meet before one is forgotten.
-    for (const { holds } of [peer.said ?? have, have]) if (numberOf(holds, peer.id) <= numberOf(replica.holds, peer.id)) peer.settled = holds
+    // A write that the peer made before it held a deletion may lose to that deletion: the two have to meet before one
+    // is forgotten.
+    for (const { holds } of [peer.said ?? have, have])
+      if (numberOf(holds, peer.id) <= numberOf(replica.holds, peer.id)) peer.settled = holds
     peer.said = have
     peer.upTo = Math.max(peer.upTo, numberOf(have.holds, id))
   }
@@ -115,7 +145,9 @@ export class QuorumMachine extends KeyStore implements StoreMachine {
   /** Returns the writes that every member holds. */
   #stable(): Vector {
     const { replica, peers } = this.member
-    const least = [...replica.holds].map(([id, own]) => [id, Math.min(own, ...[...peers.values()].map(({ settled }) => numberOf(settled, id)))] as const)
+    const least = [...replica.holds].map(
+      ([id, own]) => [id, Math.min(own, ...[...peers.values()].map(({ settled }) => numberOf(settled, id)))] as const,
+    )
     return new Map(least.filter(([, number]) => number > 0))
   }
 

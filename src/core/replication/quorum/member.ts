@@ -48,9 +48,18 @@ export class Member {
     this.config = config
     this.out = out
     this.quorums = quorumsOf(options, config.members.length)
-    this.replica = new Replica({ conflicts: options.conflicts, lineage: config.groupId }, (record) => { out.write(record) }, (writer) => {
-      out.alarm('number-reused', `${writer} gave one number to two writes; the earlier one is lost. Was it started on an old copy of its folder?`)
-    })
+    this.replica = new Replica(
+      { conflicts: options.conflicts, lineage: config.groupId },
+      (record) => {
+        out.write(record)
+      },
+      (writer) => {
+        out.alarm(
+          'number-reused',
+          `${writer} gave one number to two writes; the earlier one is lost. Was it started on an old copy of its folder?`,
+        )
+      },
+    )
     this.retryTicks = Math.ceil(config.timing.electionTicks / 2)
     // Drawn, so that an answer from before a restart fits no question.
     this.#request = config.random.integer(0, 2 ** 24) * 2 ** 24

@@ -38,12 +38,15 @@ interface Bodies {
 }
 
 /** An answer repeats the `request` of its question; 0 if nobody waits for it. */
-export type Message<Kind extends keyof Bodies = keyof Bodies> = { [Each in Kind]: Readonly<{ kind: Each; request: number } & Bodies[Each]> }[Kind]
+export type Message<Kind extends keyof Bodies = keyof Bodies> = {
+  [Each in Kind]: Readonly<{ kind: Each; request: number } & Bodies[Each]>
+}[Kind]
 
 /** The order is the format. */
 const KINDS = ['have', 'read', 'has', 'store', 'stored', 'digest', 'differs'] as const
 
-export const writeEntry = (out: ByteWriter, { name, state }: Entry): ByteWriter => writeKeyState(writeName(out, name), state)
+export const writeEntry = (out: ByteWriter, { name, state }: Entry): ByteWriter =>
+  writeKeyState(writeName(out, name), state)
 export const readEntry = (reader: ByteReader): Entry => ({ name: readName(reader), state: readKeyState(reader) })
 
 export function encodeMessage(life: number, message: Message): Uint8Array {
@@ -51,34 +54,73 @@ export function encodeMessage(life: number, message: Message): Uint8Array {
   if ('entries' in message) out.list(message.entries, (entry) => writeEntry(out, entry))
   if ('holds' in message) writeVector(out, message.holds)
   switch (message.kind) {
-    case 'have': return writeVector(out, message.floor).varint(message.stamp).varint(message.wallMs).varint(message.yourLife).bytes
-    case 'read': return out.text(message.prefix).text(message.from).varint(message.limit).bytes
-    case 'has': return out.text(message.next).bytes
-    case 'store': return out.varint(message.after).varint(message.upTo).bytes
-    case 'stored': return out.varint(message.upTo).bytes
-    case 'digest': return out.text(message.place).list(message.sums, (sum) => out.varint(sum)).text(message.from).bytes
-    case 'differs': return out.text(message.next).list(message.places, (place) => out.text(place)).bytes
+    case 'have':
+      return writeVector(out, message.floor).varint(message.stamp).varint(message.wallMs).varint(message.yourLife).bytes
+    case 'read':
+      return out.text(message.prefix).text(message.from).varint(message.limit).bytes
+    case 'has':
+      return out.text(message.next).bytes
+    case 'store':
+      return out.varint(message.after).varint(message.upTo).bytes
+    case 'stored':
+      return out.varint(message.upTo).bytes
+    case 'digest':
+      return out
+        .text(message.place)
+        .list(message.sums, (sum) => out.varint(sum))
+        .text(message.from).bytes
+    case 'differs':
+      return out.text(message.next).list(message.places, (place) => out.text(place)).bytes
   }
 }
 
 /** Returns the message with the life of its sender; null if the bytes are none. */
-export const decodeMessage = (bytes: Uint8Array): { readonly life: number; readonly message: Message } | null => readWhole(bytes, (reader) => {
-  const kind = KINDS[reader.byte()]
-  const life = reader.varint()
-  return kind === undefined || life === 0 ? null : { life, message: readBody(kind, reader.varint(), reader) }
-})
+export const decodeMessage = (bytes: Uint8Array): { readonly life: number; readonly message: Message } | null =>
+  readWhole(bytes, (reader) => {
+    const kind = KINDS[reader.byte()]
+    const life = reader.varint()
+    return kind === undefined || life === 0 ? null : { life, message: readBody(kind, reader.varint(), reader) }
+  })
 
 function readBody(kind: Message['kind'], request: number, reader: ByteReader): Message {
   switch (kind) {
-    case 'have': return { kind, request, holds: readVector(reader), floor: readVector(reader), stamp: reader.varint(), wallMs: reader.varint(), yourLife: reader.varint() }
-    case 'read': return { kind, request, prefix: reader.text(), from: reader.text(), limit: reader.varint() }
-    case 'has': return { kind, request, entries: reader.list(readEntry), holds: readVector(reader), next: reader.text() }
-    case 'store': return { kind, request, entries: reader.list(readEntry), after: reader.varint(), upTo: reader.varint() }
-    case 'stored': return { kind, request, upTo: reader.varint() }
-    case 'differs': return { kind, request, entries: reader.list(readEntry), holds: readVector(reader), next: reader.text(), places: reader.list(() => reader.text()) }
+    case 'have':
+      return {
+        kind,
+        request,
+        holds: readVector(reader),
+        floor: readVector(reader),
+        stamp: reader.varint(),
+        wallMs: reader.varint(),
+        yourLife: reader.varint(),
+      }
+    case 'read':
+      return { kind, request, prefix: reader.text(), from: reader.text(), limit: reader.varint() }
+    case 'has':
+      return { kind, request, entries: reader.list(readEntry), holds: readVector(reader), next: reader.text() }
+    case 'store':
+      return { kind, request, entries: reader.list(readEntry), after: reader.varint(), upTo: reader.varint() }
+    case 'stored':
+      return { kind, request, upTo: reader.varint() }
+    case 'differs':
+      return {
+        kind,
+        request,
+        entries: reader.list(readEntry),
+        holds: readVector(reader),
+        next: reader.text(),
+        places: reader.list(() => reader.text()),
+      }
     case 'digest': {
-      const digest = { kind, request, place: reader.text(), sums: reader.list(() => reader.varint()), from: reader.text() }
-      if (digest.place.length > DEPTH || digest.sums.length !== (digest.place.length === DEPTH ? 0 : FAN_OUT)) reader.fail()
+      const digest = {
+        kind,
+        request,
+        place: reader.text(),
+        sums: reader.list(() => reader.varint()),
+        from: reader.text(),
+      }
+      if (digest.place.length > DEPTH || digest.sums.length !== (digest.place.length === DEPTH ? 0 : FAN_OUT))
+        reader.fail()
       return digest
     }
   }

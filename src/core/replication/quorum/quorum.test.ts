@@ -29,7 +29,10 @@ describe('requests', () => {
 
   test('where R + W <= N the strong levels are refused, and a session waits for its own write', () => {
     const group = new Group({ read: 1, write: 2 })
-    expect([group.get('n1', 'k', 'strong'), group.put('n1', 'k', 'v', 'causal')]).toEqual(['level-refused', 'level-refused'])
+    expect([group.get('n1', 'k', 'strong'), group.put('n1', 'k', 'v', 'causal')]).toEqual([
+      'level-refused',
+      'level-refused',
+    ])
     group.cutOff('n3')
     group.put('n1', 'k', 'mine')
     const session = new Map([['n1', 1]])
@@ -46,17 +49,25 @@ describe('requests', () => {
     group.put('n3', 'k', 'right')
     group.wait(10)
     expect(group.at('n3').describe()).toMatchObject({ store: { onlyHere: { updates: 1, oldestForMs: 1000 } } })
-    expect(group.at('n1').describe()).toMatchObject({ store: { onlyHere: { updates: 0 } }, peers: [{ lag: { entries: 0n } }, { lag: { entries: 1n, seconds: 1 } }] })
+    expect(group.at('n1').describe()).toMatchObject({
+      store: { onlyHere: { updates: 0 } },
+      peers: [{ lag: { entries: 0n } }, { lag: { entries: 1n, seconds: 1 } }],
+    })
     group.heal()
     expect(group.at('n2').describe().store?.conflicts).toMatchObject({ open: 1, keys: [{ key: 'k', versions: 2 }] })
     const { context } = group.query('n2', { kind: 'get', key: 'k' }) as { context: string }
     group.put('n1', 'k', 'unseen')
     const merge = { kind: 'replace', key: 'k', value: utf8Encode('both'), context } as const
-    expect([group.operate('n2', { ...merge, key: 'other' }), group.operate('n2', { ...merge, context: `${context}0` })]).toEqual(['bad-context', 'bad-context'])
+    expect([
+      group.operate('n2', { ...merge, key: 'other' }),
+      group.operate('n2', { ...merge, context: `${context}0` }),
+    ]).toEqual(['bad-context', 'bad-context'])
     group.operate('n2', merge)
     expect(group.get('n3', 'k')).toBe('unseen | both')
     expect(group.operate('n2', { kind: 'dequeue', key: 'q' })).toBe('needs-agreement')
-    expect(group.operate('n2', { kind: 'transact', transaction: { expect: [], read: ['k'], write: [] } })).toBe('needs-agreement')
+    expect(group.operate('n2', { kind: 'transact', transaction: { expect: [], read: ['k'], write: [] } })).toBe(
+      'needs-agreement',
+    )
   })
 
   test('a scan at a member that missed everything pages past deleted keys and skips none', () => {
@@ -77,14 +88,22 @@ describe('requests', () => {
 })
 
 describe('a member that was away', () => {
-  test.each([['hints', 'digest'], ['anti-entropy', 'hint']])('catches up by %s alone', (_, lost) => {
+  test.each([
+    ['hints', 'digest'],
+    ['anti-entropy', 'hint'],
+  ])('catches up by %s alone', (_, lost) => {
     const group = new Group()
     group.cutOff('n3')
     for (let i = 0; i < 600; i++) group.put('n1', `k${i}`, 'v'.repeat(1_000))
     group.passes = ({ kind }) => kind !== lost
     group.wait(700)
     expect(group.isConverged).toBe(true)
-    expect(group.at('n1').describe().peers.map(({ lag }) => lag.entries)).toEqual([0n, 0n])
+    expect(
+      group
+        .at('n1')
+        .describe()
+        .peers.map(({ lag }) => lag.entries),
+    ).toEqual([0n, 0n])
   })
 
   test('holds up the forgetting of a deletion; afterwards no late frame brings the value back, not after a snapshot either', () => {
@@ -186,12 +205,26 @@ describe('a member that lost its disk', () => {
 
 describe('an impossible frame', () => {
   const store = (writer: string, number: number, stamp = 1, bytes = 1): Message => ({
-    kind: 'store', request: 0, after: 0, upTo: 0,
-    entries: [{ name: 'rk', state: { context: new Map([[writer, number]]), versions: [{ dot: { writer, number }, stamp, atMs: 0, by: '0'.repeat(16), value: new Uint8Array(bytes) }] } }],
+    kind: 'store',
+    request: 0,
+    after: 0,
+    upTo: 0,
+    entries: [
+      {
+        name: 'rk',
+        state: {
+          context: new Map([[writer, number]]),
+          versions: [{ dot: { writer, number }, stamp, atMs: 0, by: '0'.repeat(16), value: new Uint8Array(bytes) }],
+        },
+      },
+    ],
   })
 
   test.each([
-    ['unknown-member', store('n9', 1)], ['index-out-of-reach', store('n2', 2 ** 52)], ['epoch-out-of-reach', store('n2', 1, 2 ** 53 - 1)], ['contradiction', store('n2', 1, 1, 7e6)],
+    ['unknown-member', store('n9', 1)],
+    ['index-out-of-reach', store('n2', 2 ** 52)],
+    ['epoch-out-of-reach', store('n2', 1, 2 ** 53 - 1)],
+    ['contradiction', store('n2', 1, 1, 7e6)],
   ])('is refused as %s and leaves nothing behind', (refusal, message) => {
     const group = new Group()
     const before = group.at('n1').snapshot()

@@ -28,7 +28,8 @@ export function refusalOf(member: Member, message: Message, vectors: readonly Ve
       if (number > numberOf(replica.holds, id) + INDEXES_RISE.atOnce) return 'index-out-of-reach'
     }
   }
-  const isPossible = (stamp: number): boolean => HybridClock.isPossible(stamp, STAMPS_RISE_MAX) || stamp <= replica.clock.last + STAMPS_RISE_MAX
+  const isPossible = (stamp: number): boolean =>
+    HybridClock.isPossible(stamp, STAMPS_RISE_MAX) || stamp <= replica.clock.last + STAMPS_RISE_MAX
   if (message.kind === 'have') {
     if (!isWithinReach(message.yourLife, member.life) || !isPossible(message.stamp)) return 'epoch-out-of-reach'
     return coversAll(message.holds, message.floor) ? null : 'contradiction'
@@ -36,7 +37,9 @@ export function refusalOf(member: Member, message: Message, vectors: readonly Ve
   if (!('entries' in message)) return null
   const { entries } = message
   if (!entries.every(({ state }) => isPossible(highestStamp(state)))) return 'epoch-out-of-reach'
-  const isTooLarge = entries.some(({ name, state }) => bytesOf({ name, state: merge(replica.base(name), state) }) > STATE_BYTES_MAX)
+  const isTooLarge = entries.some(
+    ({ name, state }) => bytesOf({ name, state: merge(replica.base(name), state) }) > STATE_BYTES_MAX,
+  )
   const isRepeated = entries.length > 1 && new Set(entries.map(({ name }) => name)).size < entries.length
   return isTooLarge || isRepeated || (message.kind === 'store' && message.after > message.upTo) ? 'contradiction' : null
 }

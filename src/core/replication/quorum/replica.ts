@@ -1,6 +1,19 @@
-/** What one member keeps on its disk. Every change writes its record here, and a record is replayed by the code that made the change. */
+/**
+ * What one member keeps on its disk. Every change writes its record here, and a record is replayed by the code that
+ * made the change.
+ */
 import { ByteReader, ByteWriter } from '../../base'
-import { coversAll, dotText, EMPTY_VECTOR, HybridClock, join, readVector, vectorText, writeVector, type Vector } from '../../clock'
+import {
+  coversAll,
+  dotText,
+  EMPTY_VECTOR,
+  HybridClock,
+  join,
+  readVector,
+  vectorText,
+  writeVector,
+  type Vector,
+} from '../../clock'
 import type { LogRecord } from '../../machine'
 import { Fingerprint } from '../../statemachine'
 import { highestStamp, isIn, Keys, merge, NO_STATE, readName, writeName, type KeyRules, type KeyState } from '../keys'
@@ -18,9 +31,13 @@ const FORGET_KEYS_MAX = 1024
 /** What a version weighs beside its value, at most. */
 const VERSION_BYTES = 128
 
-export const bytesOf = ({ name, state }: Entry): number => state.versions.reduce((sum, { value }) => sum + VERSION_BYTES + (value?.length ?? 0), VERSION_BYTES + name.length)
+export const bytesOf = ({ name, state }: Entry): number =>
+  state.versions.reduce((sum, { value }) => sum + VERSION_BYTES + (value?.length ?? 0), VERSION_BYTES + name.length)
 
-/** Equal for states that reflect the same writes; 0 for no state. A removal from a set leaves no version, so the context of a set counts too. */
+/**
+ * Equal for states that reflect the same writes; 0 for no state. A removal from a set leaves no version, so the context
+ * of a set counts too.
+ */
 export function printOf(name: string, state: KeyState): number {
   if (state === NO_STATE) return 0
   const print = new Fingerprint().text(name).text(isIn('set', name) ? vectorText(state.context) : '')
@@ -32,7 +49,10 @@ export function printOf(name: string, state: KeyState): number {
 export class Replica {
   readonly keys: Keys
   readonly tree = new HashTree()
-  /** Above every stamp that was ever here, so a new write also wins over a deletion that is forgotten here and not elsewhere. */
+  /**
+   * Above every stamp that was ever here, so a new write also wins over a deletion that is forgotten here and not
+   * elsewhere.
+   */
   readonly clock = new HybridClock()
   /** The keys reflect every write that this vector covers. */
   holds = EMPTY_VECTOR
@@ -52,7 +72,10 @@ export class Replica {
     this.#onReused = onReused
   }
 
-  /** Returns the state that a change builds on. A key that is not here has seen all below the floor, so a late message cannot bring it back. */
+  /**
+   * Returns the state that a change builds on. A key that is not here has seen all below the floor, so a late message
+   * cannot bring it back.
+   */
   base(name: string): KeyState {
     const state = this.keys.get(name)
     return state === NO_STATE ? { context: this.floor, versions: [] } : state
@@ -66,7 +89,10 @@ export class Replica {
     }
   }
 
-  /** A member that was started on an old copy of its folder may have given one dot to two writes. All keep the later one, so they converge. */
+  /**
+   * A member that was started on an old copy of its folder may have given one dot to two writes. All keep the later
+   * one, so they converge.
+   */
   #withLaterTwins(own: KeyState, other: KeyState): KeyState {
     const others = new Map(other.versions.map((version) => [dotText(version.dot), version]))
     const versions = own.versions.map((version) => {
@@ -100,7 +126,10 @@ export class Replica {
 
   raiseFloor(floor: Vector, names: readonly string[] = []): void {
     const out = writeVector(new ByteWriter(), floor)
-    this.#record(RECORDS.forgotten, out.list(names, (name) => writeName(out, name)))
+    this.#record(
+      RECORDS.forgotten,
+      out.list(names, (name) => writeName(out, name)),
+    )
   }
 
   setLife(id: string, life: number, stage = this.stage): void {
@@ -125,7 +154,7 @@ export class Replica {
     return range.limit === 0 ? this.page([range.from], bytesMax) : this.page(this.#names(range), bytesMax, range.limit)
   }
 
-  * #names({ prefix, from }: Range): Generator<string> {
+  *#names({ prefix, from }: Range): Generator<string> {
     for (const name of this.keys.names(from)) {
       if (!name.startsWith(prefix)) return
       yield name

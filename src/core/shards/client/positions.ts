@@ -1,9 +1,11 @@
 /**
- * The position of a session in a sharded cluster: a vector with an index for each group, and a mark for each slot and group in which the session wrote.
+ * The position of a session in a sharded cluster: a vector with an index for each group, and a mark for each slot and
+ * group in which the session wrote.
  *
- * A replica that has reached the session's index and owns a slot holds all that the session wrote to it in that group. It may still lack what the session
- * wrote in another group: it may not have heard yet that the slot left, or that it left and came back. So a slot that the session wrote elsewhere is read as
- * strong. This needs no table, so an old table cannot mislead it.
+ * A replica that has reached the session's index and owns a slot holds all that the session wrote to it in that group.
+ * It may still lack what the session wrote in another group: it may not have heard yet that the slot left, or that it
+ * left and came back. So a slot that the session wrote elsewhere is read as strong. This needs no table, so an old
+ * table cannot mislead it.
  */
 import type { Demand, Position, Standing } from '../../machine'
 import { CONFIGURATION_GROUP } from '../procedure'
@@ -12,10 +14,14 @@ const LINEAGE = 'shards'
 const GROUP = /^group (\d+) (.*)$/s
 const MARK = /^slot (\d+) in (\d+)$/
 
-const namesOf = (position: Position | null): ReadonlyMap<string, number> => (position !== null && 'vector' in position ? position.vector : new Map())
+const namesOf = (position: Position | null): ReadonlyMap<string, number> =>
+  position !== null && 'vector' in position ? position.vector : new Map()
 const markOf = (slot: number, group: number): [string, number] => [`slot ${slot} in ${group}`, 1]
 
-/** Returns the position in each group. Of two lineages it keeps the first, so that the group goes on refusing the session. */
+/**
+ * Returns the position in each group. Of two lineages it keeps the first, so that the group goes on refusing the
+ * session.
+ */
 export function groupPositions(position: Position | null): ReadonlyMap<number, Position> {
   const positions = new Map<number, Position>()
   for (const [name, index] of namesOf(position)) {
@@ -36,13 +42,19 @@ export function writtenElsewhere(demand: Demand | undefined, group: number): Rea
   return slots
 }
 
-/** Returns what to demand of one group. `causal` becomes `strong`: a position in one group says nothing about the others. */
+/**
+ * Returns what to demand of one group. `causal` becomes `strong`: a position in one group says nothing about the
+ * others.
+ */
 export function demandAt({ level, after }: Demand, group: number, isStrong: boolean): Demand {
   return { level: isStrong || level === 'causal' ? 'strong' : level, after: groupPositions(after).get(group) ?? null }
 }
 
 /** Joins what groups said of their states. `written`: the slot that the request wrote. */
-export function standingOf(parts: readonly { readonly group: number; readonly standing?: Standing | undefined }[], written: number | null = null): Standing | undefined {
+export function standingOf(
+  parts: readonly { readonly group: number; readonly standing?: Standing | undefined }[],
+  written: number | null = null,
+): Standing | undefined {
   const vector = new Map<string, number>()
   let ageMs = 0
   for (const { group, standing } of parts) {
@@ -55,5 +67,11 @@ export function standingOf(parts: readonly { readonly group: number; readonly st
   return { position: { lineage: LINEAGE, vector }, ageMs: Number.isFinite(ageMs) ? ageMs : null }
 }
 
-/** Returns the position after a transaction or a saga. Its writes are applied at indexes that the client never learns, so its slots are read as strong. */
-export const positionAfterWriting = (slots: readonly number[]): Position => ({ lineage: LINEAGE, vector: new Map(slots.map((slot) => markOf(slot, CONFIGURATION_GROUP))) })
+/**
+ * Returns the position after a transaction or a saga. Its writes are applied at indexes that the client never learns,
+ * so its slots are read as strong.
+ */
+export const positionAfterWriting = (slots: readonly number[]): Position => ({
+  lineage: LINEAGE,
+  vector: new Map(slots.map((slot) => markOf(slot, CONFIGURATION_GROUP))),
+})

@@ -5,7 +5,15 @@ import { ask, CONFIGURATION_GROUP, pause, type Procedure, type Reach } from '../
 import { runSaga, type Saga, type SagaOutcome } from '../sagas'
 import { slotOf, slotsIn } from '../slots'
 import { groupOf } from '../table'
-import { COMMIT_TIMES, Resolves, transactAcross, type CommitTimes, type Routes, type SagaProgress, type TransactionOutcome } from '../transactions'
+import {
+  COMMIT_TIMES,
+  Resolves,
+  transactAcross,
+  type CommitTimes,
+  type Routes,
+  type SagaProgress,
+  type TransactionOutcome,
+} from '../transactions'
 import { Directory } from './directory'
 import { standingOf, writtenElsewhere } from './positions'
 import { scanAll } from './scan'
@@ -56,21 +64,27 @@ export class Router {
   }
 
   query(query: Query, wish: Wish): Procedure<Routed> {
-    if (query.kind === 'scan' || query.kind === 'list') return scanAll({ prefix: '', to: null, ...query, kind: 'scan' }, wish, this.#directory, this.#reach)
+    if (query.kind === 'scan' || query.kind === 'list')
+      return scanAll({ prefix: '', to: null, ...query, kind: 'scan' }, wish, this.#directory, this.#reach)
     const payload = encodeQuery(query)
-    return this.#route('key' in query && query.kind !== 'lock' ? slotOf(query.key) : null, false, wish, function* (attempt) {
-      return harmless(yield* ask(askOf(attempt, 'read', payload), attempt.withinMs), attempt.group)
-    })
+    return this.#route(
+      'key' in query && query.kind !== 'lock' ? slotOf(query.key) : null,
+      false,
+      wish,
+      function* (attempt) {
+        return harmless(yield* ask(askOf(attempt, 'read', payload), attempt.withinMs), attempt.group)
+      },
+    )
   }
 
   /** All or nothing, over any groups. */
-  * transact(transaction: Transaction, untilMs: number): Procedure<TransactionOutcome> {
+  *transact(transaction: Transaction, untilMs: number): Procedure<TransactionOutcome> {
     const table = yield* this.#directory.current(untilMs)
     return 'kind' in table ? table : yield* transactAcross(transaction, this.#routes(table), untilMs)
   }
 
   /** Begins the saga once, and waits for its end. */
-  * saga(saga: Saga, untilMs: number, onProgress?: (progress: SagaProgress) => void): Procedure<SagaOutcome> {
+  *saga(saga: Saga, untilMs: number, onProgress?: (progress: SagaProgress) => void): Procedure<SagaOutcome> {
     const table = yield* this.#directory.current(untilMs)
     return 'kind' in table ? table : yield* runSaga(saga, this.#routes(table), untilMs, onProgress)
   }
@@ -94,12 +108,16 @@ export class Router {
   }
 
   /** Tries one group until it answers, or no longer owns the first key. */
-  * #onceAt(group: number, operation: SingleOperation, untilMs: number): Procedure<Routed> {
+  *#onceAt(group: number, operation: SingleOperation, untilMs: number): Procedure<Routed> {
     const [directory, reach] = [this.#directory, this.#reach]
-    const slot = slotOf(operation.kind === 'transact' ? keysOf(operation.transaction)[0] ?? '' : operation.key)
+    const slot = slotOf(operation.kind === 'transact' ? (keysOf(operation.transaction)[0] ?? '') : operation.key)
     this.#resolves.send(group)
     for (let silences = 0; ; silences++) {
-      const outcome = yield* this.#writes.once(operation, { group, untilMs, withinMs: Math.min(ROUTER_LIMITS.tryMs * 2 ** silences, untilMs - reach.nowMs()) })
+      const outcome = yield* this.#writes.once(operation, {
+        group,
+        untilMs,
+        withinMs: Math.min(ROUTER_LIMITS.tryMs * 2 ** silences, untilMs - reach.nowMs()),
+      })
       if (outcome.kind !== 'failed' || isFinal(outcome, { untilMs })) return outcome
       yield* directory.follow(slot, null)
       yield* pause(pauseMs(silences, ROUTER_LIMITS.pauseMsMax))
@@ -107,8 +125,16 @@ export class Router {
     }
   }
 
-  /** Sends attempts until the owner of the slot answers. Another attempt follows only one that certainly had no effect. Slot null: the configuration group. */
-  * #route(slot: number | null, isWrite: boolean, wish: Wish, send: (attempt: Attempt) => Procedure<Routed>): Procedure<Routed> {
+  /**
+   * Sends attempts until the owner of the slot answers. Another attempt follows only one that certainly had no effect.
+   * Slot null: the configuration group.
+   */
+  *#route(
+    slot: number | null,
+    isWrite: boolean,
+    wish: Wish,
+    send: (attempt: Attempt) => Procedure<Routed>,
+  ): Procedure<Routed> {
     const [directory, reach] = [this.#directory, this.#reach]
     // A try that is cut short after `moved` or `locked` would end as unknown.
     let { untilMs } = wish
@@ -119,7 +145,8 @@ export class Router {
       const withinMs = Math.min(ROUTER_LIMITS.tryMs * 2 ** silences, untilMs - reach.nowMs())
       this.#resolves.send(group)
       const isStrong = slot !== null && wish.demand !== undefined && writtenElsewhere(wish.demand, group).has(slot)
-      const outcome = notHeld(table, group, wish) ?? (yield* send(attemptOf(wish, { group, withinMs, untilMs }, isStrong)))
+      const outcome =
+        notHeld(table, group, wish) ?? (yield* send(attemptOf(wish, { group, withinMs, untilMs }, isStrong)))
       if (outcome.kind === 'unknown') return outcome
       if (outcome.kind === 'failed') {
         if (isFinal(outcome, wish)) return outcome
@@ -136,8 +163,17 @@ export class Router {
       } else if (reply.kind === 'moved' && slot !== null) {
         if (isOver) return failed('no-leader', `No group took slot ${slot} in time: it is being handed over.`)
         yield* directory.follow(slot, reply.group)
-        if (tries > 0) yield* pause(pauseMs(tries, tries < ROUTER_LIMITS.quickTriesMax ? ROUTER_LIMITS.movedPauseMsMax : ROUTER_LIMITS.pauseMsMax))
-      } else return standing === undefined ? outcome : { ...outcome, standing: standingOf([{ group, standing }], isWrite ? slot : null) }
+        if (tries > 0)
+          yield* pause(
+            pauseMs(
+              tries,
+              tries < ROUTER_LIMITS.quickTriesMax ? ROUTER_LIMITS.movedPauseMsMax : ROUTER_LIMITS.pauseMsMax,
+            ),
+          )
+      } else
+        return standing === undefined
+          ? outcome
+          : { ...outcome, standing: standingOf([{ group, standing }], isWrite ? slot : null) }
       untilMs = Math.max(wish.untilMs, reach.nowMs() + ROUTER_LIMITS.tryMs)
     }
   }
@@ -145,6 +181,9 @@ export class Router {
 
 function silence(table: ShardTable | null, group: number, { code, message }: Failed): Failed {
   const entry = table && groupOf(table, group)
-  const name = group === CONFIGURATION_GROUP ? 'The configuration group' : `Group ${group}${entry ? ` (${slotsIn(entry.slots).length} of 1,024 slots)` : ''}`
+  const name =
+    group === CONFIGURATION_GROUP
+      ? 'The configuration group'
+      : `Group ${group}${entry ? ` (${slotsIn(entry.slots).length} of 1,024 slots)` : ''}`
   return failed(code, `${name} did not answer. ${message}`)
 }

@@ -2,12 +2,20 @@ import type { Demand, Standing } from '../../machine'
 import type { Reply } from '../../statemachine'
 
 export const ROUTER_LIMITS = {
-  /** How long a group may be silent before the table is read again: the group may have ended. It doubles with each try. */
+  /**
+   * How long a group may be silent before the table is read again: the group may have ended. It doubles with each try.
+   */
   tryMs: 1_000,
   /** A table of this age is read again before it is used. A request waits for that at most `refreshMs`. */
-  tableAgeMsMax: 1_000, refreshMs: 50,
-  /** The pause before a request is sent again doubles from the first of these. A hand-over takes two commits, a lock may stay for long. */
-  pauseMsMin: 2, movedPauseMsMax: 20, pauseMsMax: 200,
+  tableAgeMsMax: 1_000,
+  refreshMs: 50,
+  /**
+   * The pause before a request is sent again doubles from the first of these. A hand-over takes two commits, a lock may
+   * stay for long.
+   */
+  pauseMsMin: 2,
+  movedPauseMsMax: 20,
+  pauseMsMax: 200,
   /** How many tries use the short pauses during a hand-over. */
   quickTriesMax: 20,
   /** A session that was idle for longer is left to expire. Members end sessions after twice this time. */
@@ -50,10 +58,14 @@ export type Routed = Answered | Failed | { readonly kind: 'unknown'; readonly me
 
 export const failed = (code: string, message: string): Failed => ({ kind: 'failed', code, message })
 export const NONSENSE = failed('refused', 'The node gave an answer that makes no sense here.')
-export const locked = (transaction: string): Failed => ({ ...failed('locked', `Transaction ${transaction} holds the key, and has no outcome yet.`), transaction })
+export const locked = (transaction: string): Failed => ({
+  ...failed('locked', `Transaction ${transaction} holds the key, and has no outcome yet.`),
+  transaction,
+})
 
 /** Refusals that another try would get again. */
 const FINAL = new Set(['too-large', 'closed', 'refused', 'malformed', 'other-lineage', 'level-refused'])
-export const isFinal = ({ code }: Failed, { member }: Wish): boolean => FINAL.has(code) || (member !== undefined && (code === 'not-leader' || code === 'no-data'))
+export const isFinal = ({ code }: Failed, { member }: Wish): boolean =>
+  FINAL.has(code) || (member !== undefined && (code === 'not-leader' || code === 'no-data'))
 
 export const pauseMs = (tries: number, max: number): number => Math.min(max, ROUTER_LIMITS.pauseMsMin * 2 ** tries)

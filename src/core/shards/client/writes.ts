@@ -1,6 +1,7 @@
 /**
- * One attempt of a write at one group, which takes effect at most once there. An attempt that went unanswered is repeated at the same group until the end:
- * only that group's own answer, `moved` included, proves that it did not apply the write.
+ * One attempt of a write at one group, which takes effect at most once there. An attempt that went unanswered is
+ * repeated at the same group until the end: only that group's own answer, `moved` included, proves that it did not
+ * apply the write.
  */
 import type { ShardTable } from '../../observation'
 import { decodeReply, encodeCommand, encodeQuery, type SingleOperation } from '../../statemachine'
@@ -28,11 +29,17 @@ const PLACE = encodeQuery({ kind: 'place' })
 /** Adds what the client wishes. `isStrong`: the group is asked at `strong`, whatever the level. */
 export function attemptOf({ demand, member }: Wish, attempt: Attempt, isStrong: boolean): Attempt {
   if (demand === undefined && member === undefined) return attempt
-  return { ...attempt, ...(demand && { demand: demandAt(demand, attempt.group, isStrong) }), ...(member !== undefined && { member }) }
+  return {
+    ...attempt,
+    ...(demand && { demand: demandAt(demand, attempt.group, isStrong) }),
+    ...(member !== undefined && { member }),
+  }
 }
 
 export function askOf({ group, demand, member }: Attempt, kind: Ask['kind'], payload: Uint8Array): Ask {
-  return demand === undefined && member === undefined ? { group, kind, payload } : { group, kind, payload, ...(demand && { demand }), ...(member !== undefined && { member }) }
+  return demand === undefined && member === undefined
+    ? { group, kind, payload }
+    : { group, kind, payload, ...(demand && { demand }), ...(member !== undefined && { member }) }
 }
 
 /** Refuses a request for one member that has no replica of the group. */
@@ -46,13 +53,21 @@ export function notHeld(table: ShardTable, group: number, { member }: Wish): Fai
 export function harmless(answer: Answer, group: number): Exclude<Routed, { kind: 'unknown' }> {
   if (answer.kind !== 'answered') return answer.kind === 'failed' ? answer : failed('no-leader', answer.message)
   const reply = decodeReply(answer.reply)
-  return reply === null || reply.kind === 'malformed' ? NONSENSE : { kind: 'answered', reply, group, by: [answer.by], standing: answer.standing }
+  return reply === null || reply.kind === 'malformed'
+    ? NONSENSE
+    : { kind: 'answered', reply, group, by: [answer.by], standing: answer.standing }
 }
 
 /** Returns null once the session is open. */
 export function* openSessionAt(group: number, clientId: string, withinMs: number): Procedure<Failed | null> {
   for (let opens = 0, after = 0; opens < ROUTER_LIMITS.opensMax; opens++) {
-    const opened = harmless(yield* ask({ group, kind: 'propose', payload: encodeCommand({ kind: 'open-session', clientId, after }) }, withinMs), group)
+    const opened = harmless(
+      yield* ask(
+        { group, kind: 'propose', payload: encodeCommand({ kind: 'open-session', clientId, after }) },
+        withinMs,
+      ),
+      group,
+    )
     if (opened.kind !== 'answered') return opened
     if (opened.reply.kind === 'done') return null
     if (opened.reply.kind !== 'open-after') break
@@ -72,11 +87,14 @@ export class Writes {
   }
 
   /** Writes in an idle session of the group, or in a new one. */
-  * inSession(operation: SingleOperation, attempt: Attempt): Procedure<Routed> {
+  *inSession(operation: SingleOperation, attempt: Attempt): Procedure<Routed> {
     const session = this.#take(attempt.group) ?? (yield* this.#open(attempt))
     if ('kind' in session) return session
     const sequence = ++session.sequence
-    const outcome = yield* this.#propose(encodeCommand({ kind: 'operate', clientId: session.clientId, sequence, lowestOutstanding: sequence, operation }), attempt)
+    const outcome = yield* this.#propose(
+      encodeCommand({ kind: 'operate', clientId: session.clientId, sequence, lowestOutstanding: sequence, operation }),
+      attempt,
+    )
     // The other idle sessions are older, so they have expired too.
     if (outcome.kind === 'failed' && outcome.code === 'session-expired') this.#idle.delete(attempt.group)
     else this.#keep(attempt.group, session, outcome.kind === 'answered')
@@ -84,21 +102,30 @@ export class Writes {
   }
 
   /** Writes with one log entry, and leaves no session behind. */
-  * once(operation: SingleOperation, attempt: Attempt): Procedure<Routed> {
+  *once(operation: SingleOperation, attempt: Attempt): Procedure<Routed> {
     const { group, withinMs } = attempt
     const place = harmless(yield* ask({ group, kind: 'read', payload: PLACE }, withinMs), group)
     if (place.kind !== 'answered') return place
-    return place.reply.kind === 'number' ? yield* this.#propose(encodeCommand({ kind: 'once', clientId: this.#newId(), after: place.reply.value, operation }), attempt) : NONSENSE
+    return place.reply.kind === 'number'
+      ? yield* this.#propose(
+          encodeCommand({ kind: 'once', clientId: this.#newId(), after: place.reply.value, operation }),
+          attempt,
+        )
+      : NONSENSE
   }
 
   /** Ends the idle sessions. Those of a group that does not answer expire by themselves. */
-  * close(withinMs: number): Procedure<void> {
-    const closing = [...this.#idle].flatMap(([group, sessions]) => sessions.map(({ clientId }) => ask({ group, kind: 'propose', payload: encodeCommand({ kind: 'close-session', clientId }) }, withinMs)))
+  *close(withinMs: number): Procedure<void> {
+    const closing = [...this.#idle].flatMap(([group, sessions]) =>
+      sessions.map(({ clientId }) =>
+        ask({ group, kind: 'propose', payload: encodeCommand({ kind: 'close-session', clientId }) }, withinMs),
+      ),
+    )
     this.#idle.clear()
     yield* all(closing)
   }
 
-  * #propose(payload: Uint8Array, attempt: Attempt): Procedure<Routed> {
+  *#propose(payload: Uint8Array, attempt: Attempt): Procedure<Routed> {
     const request = askOf(attempt, 'propose', payload)
     const first = yield* ask(request, attempt.withinMs)
     const leftMs = attempt.untilMs - this.#reach.nowMs()
@@ -108,10 +135,12 @@ export class Writes {
     const kind = outcome.kind === 'answered' ? outcome.reply.kind : null
     if (kind === 'already-answered') return { kind: 'unknown', message: 'The answer was given up before it came.' }
     if (kind !== 'session-expired' && kind !== 'too-many-outstanding') return outcome
-    return first.kind === 'unknown' || answer.repeated ? { kind: 'unknown', message: 'The session expired before the answer came.' } : failed('session-expired', 'The session has expired.')
+    return first.kind === 'unknown' || answer.repeated
+      ? { kind: 'unknown', message: 'The session expired before the answer came.' }
+      : failed('session-expired', 'The session has expired.')
   }
 
-  * #open({ group, withinMs }: Attempt): Procedure<Session | Failed> {
+  *#open({ group, withinMs }: Attempt): Procedure<Session | Failed> {
     const clientId = this.#newId()
     return (yield* openSessionAt(group, clientId, withinMs)) ?? { clientId, sequence: 0, usedMs: this.#reach.nowMs() }
   }
@@ -137,7 +166,11 @@ export class Writes {
   }
 
   #newId(): string {
-    const half = (): string => this.#reach.random.integer(0, 2 ** 32).toString(16).padStart(8, '0')
+    const half = (): string =>
+      this.#reach.random
+        .integer(0, 2 ** 32)
+        .toString(16)
+        .padStart(8, '0')
     return half() + half()
   }
 }

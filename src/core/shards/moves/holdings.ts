@@ -1,6 +1,18 @@
-/** The objects of a group by slot: the names of their entries in order, with count, size and sum of fingerprints. A write costs only itself. */
+/**
+ * The objects of a group by slot: the names of their entries in order, with count, size and sum of fingerprints. A
+ * write costs only itself.
+ */
 import { ByteWriter, readWhole, type ByteReader } from '../../base'
-import { Fingerprint, FingerprintSum, OrderedKeys, readInteger, writeInteger, type Objects, type Print, type Write } from '../../statemachine'
+import {
+  Fingerprint,
+  FingerprintSum,
+  OrderedKeys,
+  readInteger,
+  writeInteger,
+  type Objects,
+  type Print,
+  type Write,
+} from '../../statemachine'
 import type { SlotSize } from '../shard-queries'
 import { slotOf, SLOTS } from '../slots'
 import { addressOf, nameOf, type Address } from './names'
@@ -44,10 +56,14 @@ export class Holdings {
     const { pairs, counters, queues, sets } = this.#objects
     const { key } = address
     switch (address.kind) {
-      case 'pair': return pairs.get(key) ?? null
-      case 'counter': return counters.get(key) === 0 ? null : writeInteger(new ByteWriter(), counters.get(key)).bytes
-      case 'item': return queues.item(key, address.number) ?? null
-      case 'element': return sets.has(key, address.element) ? address.element : null
+      case 'pair':
+        return pairs.get(key) ?? null
+      case 'counter':
+        return counters.get(key) === 0 ? null : writeInteger(new ByteWriter(), counters.get(key)).bytes
+      case 'item':
+        return queues.item(key, address.number) ?? null
+      case 'element':
+        return sets.has(key, address.element) ? address.element : null
     }
   }
 
@@ -60,12 +76,17 @@ export class Holdings {
     const { queues } = this.#objects
     const { key } = write
     switch (write.kind) {
-      case 'add': return { kind: 'counter', key }
-      case 'enqueue': return { kind: 'item', key, number: queues.taken(key) + queues.length(key) + 1 }
-      case 'dequeue': return { kind: 'item', key, number: queues.taken(key) + 1 }
+      case 'add':
+        return { kind: 'counter', key }
+      case 'enqueue':
+        return { kind: 'item', key, number: queues.taken(key) + queues.length(key) + 1 }
+      case 'dequeue':
+        return { kind: 'item', key, number: queues.taken(key) + 1 }
       case 'set-add':
-      case 'set-remove': return { kind: 'element', key, element: write.value }
-      default: return { kind: 'pair', key }
+      case 'set-remove':
+        return { kind: 'element', key, element: write.value }
+      default:
+        return { kind: 'pair', key }
     }
   }
 
@@ -83,7 +104,7 @@ export class Holdings {
   }
 
   #account(at: number, name: string, before: Measure | null, after: Measure | null): void {
-    const slot = this.#slots[at] ??= new Slot()
+    const slot = (this.#slots[at] ??= new Slot())
     if (before) slot.sum.subtract(before)
     else slot.names.add(name)
     if (after) slot.sum.add(after)
@@ -102,14 +123,19 @@ export class Holdings {
       return
     }
     this.#change(address, () => {
-      if (address.kind === 'element') return sets.operate({ kind: value === null ? 'set-remove' : 'set-add', key, value: address.element })
-      if (address.kind === 'pair') return pairs.operate(value === null ? { kind: 'delete', key } : { kind: 'put', key, value })
+      if (address.kind === 'element')
+        return sets.operate({ kind: value === null ? 'set-remove' : 'set-add', key, value: address.element })
+      if (address.kind === 'pair')
+        return pairs.operate(value === null ? { kind: 'delete', key } : { kind: 'put', key, value })
       counters.operate({ kind: 'add', key, delta: -counters.get(key) })
       return counters.operate({ kind: 'add', key, delta: (value && readWhole(value, readInteger)) ?? 0 })
     })
   }
 
-  /** Items come in the order of their numbers. So a missing item, or a gap before this one, means that all earlier ones were taken. */
+  /**
+   * Items come in the order of their numbers. So a missing item, or a gap before this one, means that all earlier ones
+   * were taken.
+   */
   #putItem(key: string, number: number, value: Uint8Array | null): void {
     const { queues } = this.#objects
     const next = (): number => queues.taken(key) + queues.length(key) + 1
@@ -118,7 +144,8 @@ export class Holdings {
       while (queues.length(key) > 0 && queues.taken(key) < number) this.track(dequeue, () => queues.operate(dequeue))
     }
     queues.numberedAfter = number - 1
-    if (value !== null && number === next()) this.#change({ kind: 'item', key, number }, () => queues.operate({ kind: 'enqueue', key, value }))
+    if (value !== null && number === next())
+      this.#change({ kind: 'item', key, number }, () => queues.operate({ kind: 'enqueue', key, value }))
   }
 
   /** Removes the first entry of the slot. Returns its bytes, or null if the slot is empty. */

@@ -1,4 +1,6 @@
-/** One move, from whatever state the table and the two groups are in. It keeps nothing that the next leader would need. */
+/**
+ * One move, from whatever state the table and the two groups are in. It keeps nothing that the next leader would need.
+ */
 import type { Move, MoveFailure, MoveProgress, ShardTable } from '../../observation'
 import { all, currentReach, pause, type Procedure } from '../procedure'
 import { covers } from '../slots'
@@ -30,7 +32,9 @@ export interface MoveHost {
   readonly limits?: Partial<MoveLimits>
 }
 
-/** `arrived`: the target owns the slots. Null: a group was silent or the table has changed, so the attempt begins again. */
+/**
+ * `arrived`: the target owns the slots. Null: a group was silent or the table has changed, so the attempt begins again.
+ */
 type Ending = 'arrived' | MoveFailure | null
 
 function* now(): Procedure<number> {
@@ -41,7 +45,9 @@ export class Mover {
   readonly move: Move
   readonly #host: MoveHost
   readonly #limits: MoveLimits
-  readonly #calls = new Calls((group, isSilent) => { this.#heard(group, isSilent) })
+  readonly #calls = new Calls((group, isSilent) => {
+    this.#heard(group, isSilent)
+  })
   readonly #silent = new Set<number>()
   #progress: MoveProgress
   #holder: string | null = null
@@ -75,57 +81,86 @@ export class Mover {
   #report(change: Partial<MoveProgress> = {}): void {
     const [group] = this.#silent
     const transaction = this.#holder
-    const progress = { ...this.#progress, ...change, waitsFor: group !== undefined ? { group } : transaction === null ? null : { transaction } }
+    const progress = {
+      ...this.#progress,
+      ...change,
+      waitsFor: group !== undefined ? { group } : transaction === null ? null : { transaction },
+    }
     this.#progress = { ...progress, totalBytes: Math.max(progress.totalBytes, progress.copiedBytes) }
     this.#host.report(this.#progress)
   }
 
   /** Makes one attempt to bring the move to its next state in the table. */
-  * advance(): Procedure<void> {
+  *advance(): Procedure<void> {
     const next = yield* this.#nextState()
     if (next) yield* this.#calls.change({ kind: 'move-state', id: this.move.id, failure: null, ...next })
   }
 
-  * #nextState(): Procedure<{ readonly state: Move['state']; readonly failure?: MoveFailure } | null> {
+  *#nextState(): Procedure<{ readonly state: Move['state']; readonly failure?: MoveFailure } | null> {
     const { from, to } = this.move
     this.#holder = null
     switch (this.#state) {
-      case 'waiting': return { state: 'moving' }
+      case 'waiting':
+        return { state: 'moving' }
       case 'moving': {
-        const ending = (yield* this.#carryOver()) ?? (this.#silent.has(to) && !(yield* this.#host.hasSpace(to, 0)) ? 'no-space' : null)
+        const ending =
+          (yield* this.#carryOver()) ??
+          (this.#silent.has(to) && !(yield* this.#host.hasSpace(to, 0)) ? 'no-space' : null)
         return ending && (ending === 'arrived' ? { state: 'ending' } : { state: 'taking-back', failure: ending })
       }
-      case 'ending': return (yield* this.#calls.forget(from, yield* this.#calls.settle(from, this.#host.table()))) && { state: 'done' }
+      case 'ending':
+        return (
+          (yield* this.#calls.forget(from, yield* this.#calls.settle(from, this.#host.table()))) && { state: 'done' }
+        )
       case 'taking-back': {
         const outcome = yield* this.#calls.takeBack(this.move)
         return outcome && { state: outcome === 'arrived' ? 'ending' : 'taken-back' }
       }
-      default: return null
+      default:
+        return null
     }
   }
 
-  * #carryOver(): Procedure<Ending> {
+  *#carryOver(): Procedure<Ending> {
     const { id, slots, from, to } = this.move
     const table = this.#host.table()
     const [target, source] = yield* all([this.#calls.settle(to, table), this.#calls.settle(from, table)])
     if (target && covers(target.slots, slots)) return 'arrived'
-    if (!target || !source || (yield* this.#calls.reportIfAhead(to, target, table)) || (yield* this.#calls.reportIfAhead(from, source, table))) return null
+    if (
+      !target ||
+      !source ||
+      (yield* this.#calls.reportIfAhead(to, target, table)) ||
+      (yield* this.#calls.reportIfAhead(from, source, table))
+    )
+      return null
     if (!(yield* this.#calls.forget(to, target))) return null
 
     const ended = yield* this.#receive()
     if (ended !== 'open') return ended
-    const sending = yield* this.#calls.step(from, { kind: 'send', id, version: groupOf(table, from)?.version ?? 0, slots, peer: to })
+    const sending = yield* this.#calls.step(from, {
+      kind: 'send',
+      id,
+      version: groupOf(table, from)?.version ?? 0,
+      slots,
+      peer: to,
+    })
     const stopped = this.#readSource(sending)
     if (stopped !== 'open') return stopped
     return (yield* this.#hasSpace()) ? yield* this.#copyAndFreeze() : 'no-space'
   }
 
   /** The step changes nothing when it is repeated, so it also measures how long a commit takes. */
-  * #receive(): Procedure<Ending | 'open'> {
+  *#receive(): Procedure<Ending | 'open'> {
     const { id, slots, from, to } = this.move
     if (this.#state !== 'moving') return null
     const begunAtMs = yield* now()
-    const status = yield* this.#calls.step(to, { kind: 'receive', id, version: groupOf(this.#host.table(), to)?.version ?? 0, slots, peer: from })
+    const status = yield* this.#calls.step(to, {
+      kind: 'receive',
+      id,
+      version: groupOf(this.#host.table(), to)?.version ?? 0,
+      slots,
+      peer: from,
+    })
     this.#size.stepMs = (yield* now()) - begunAtMs
     return this.#readTarget(status)
   }
@@ -148,12 +183,15 @@ export class Mover {
     return status.move.phase === 'overrun' ? 'too-fast' : 'open'
   }
 
-  * #hasSpace(): Procedure<boolean> {
+  *#hasSpace(): Procedure<boolean> {
     this.#uncheckedBytes = 0
-    return this.#isFrozen || (yield* this.#host.hasSpace(this.move.to, this.#progress.totalBytes - this.#progress.copiedBytes))
+    return (
+      this.#isFrozen ||
+      (yield* this.#host.hasSpace(this.move.to, this.#progress.totalBytes - this.#progress.copiedBytes))
+    )
   }
 
-  * #check(): Procedure<Ending | 'open'> {
+  *#check(): Procedure<Ending | 'open'> {
     const status = yield* this.#calls.status(this.move.from)
     const source = this.#readSource(status)
     if (source !== 'open') return source
@@ -161,15 +199,19 @@ export class Mover {
     return (yield* this.#hasSpace()) ? 'open' : 'no-space'
   }
 
-  /** A transaction that outlasts the closing is in doubt. The slots then stay open until it has ended, and the copy keeps up. */
-  * #copyAndFreeze(): Procedure<Ending> {
+  /**
+   * A transaction that outlasts the closing is in doubt. The slots then stay open until it has ended, and the copy
+   * keeps up.
+   */
+  *#copyAndFreeze(): Procedure<Ending> {
     const { id, from } = this.move
     let closedMs = this.#limits.closedMsMin
     let closedAtMs: number | null = null
     for (;;) {
       const copied = yield* this.#catchUp()
       if (copied !== 'open') return copied
-      const source = this.#holder === null ? yield* this.#calls.step(from, { kind: 'freeze', id }) : yield* this.#calls.status(from)
+      const source =
+        this.#holder === null ? yield* this.#calls.step(from, { kind: 'freeze', id }) : yield* this.#calls.status(from)
       const stopped = this.#readSource(source)
       if (stopped !== 'open') return stopped
       const holder = source?.move?.holder ?? null
@@ -191,7 +233,7 @@ export class Mover {
   }
 
   /** Copies until few changes are left. */
-  * #catchUp(): Procedure<Ending | 'open'> {
+  *#catchUp(): Procedure<Ending | 'open'> {
     while (this.#isFrozen || !this.#chase.isLost) {
       const page = yield* this.#copyPage()
       if (page === null || typeof page === 'string') return page
@@ -203,13 +245,17 @@ export class Mover {
     return 'too-fast'
   }
 
-  * #copyPage(): Procedure<Page | Ending> {
+  *#copyPage(): Procedure<Page | Ending> {
     const { id, from, to } = this.move
     const [copy, size] = [this.#copy, this.#size]
     if (this.#state !== 'moving' || copy === null) return null
     const checked = this.#uncheckedBytes >= this.#limits.spaceCheckBytes ? yield* this.#check() : 'open'
     if (checked !== 'open') return checked
-    const page = yield* this.#calls.page(from, { id, cursor: copy.cursor, bytesMax: this.#isFrozen || this.#chase.isFallingBehind ? size.urgentBytes : size.bytes })
+    const page = yield* this.#calls.page(from, {
+      id,
+      cursor: copy.cursor,
+      bytesMax: this.#isFrozen || this.#chase.isFallingBehind ? size.urgentBytes : size.bytes,
+    })
     if (page === null) {
       size.unanswered()
       return null

@@ -9,15 +9,24 @@ import { SMALL, stepOf, Story } from './story.fixture'
 import { needsTending, tendShard } from './tending'
 
 const value = utf8Encode('v')
-const tend = (story: Story, group: number): readonly unknown[] => story.start(tendShard(story.shard(group), () => story.table))
+const tend = (story: Story, group: number): readonly unknown[] =>
+  story.start(tendShard(story.shard(group), () => story.table))
 
-const tell = (story: Story, request: LedgerRequest): unknown => decodeLedgerReply(story.shard(1).apply(encodeLedgerRequest(request)))
+const tell = (story: Story, request: LedgerRequest): unknown =>
+  decodeLedgerReply(story.shard(1).apply(encodeLedgerRequest(request)))
 const commit = (story: Story, id: string): unknown => tell(story, { kind: 'decide', id, outcome: 'commit' })
 
 /** Returns the id of a transaction that holds the key, if the source lets it. */
 function prepare(story: Story, key: string, nonce: number): string {
-  const { id } = tell(story, { kind: 'begin', key: story.keys[4] ?? '', groups: [1, 2], nonce, floor: 0 }) as { id: string }
-  tell(story, { kind: 'prepare', id, groups: [1, 2], part: { expect: [], read: [], write: [{ kind: 'put', key, value }] } })
+  const { id } = tell(story, { kind: 'begin', key: story.keys[4] ?? '', groups: [1, 2], nonce, floor: 0 }) as {
+    id: string
+  }
+  tell(story, {
+    kind: 'prepare',
+    id,
+    groups: [1, 2],
+    part: { expect: [], read: [], write: [{ kind: 'put', key, value }] },
+  })
   return id
 }
 
@@ -29,8 +38,12 @@ describe('a move', () => {
     const before = [1, 2, 3].map((group) => cluster.shard(group).describe())
     cluster.change({ kind: 'add', after: 0, nodes: NODES })
     cluster.finish(cluster.plan())
-    expect(keys.filter((key) => cluster.query(cluster.groupOfKey(key), { kind: 'get', key }).kind !== 'value')).toEqual([])
-    expect(decodeSizes(cluster.shard(4).query(SIZES_QUERY))?.reduce((sum, size) => sum + size.keys, 0)).toBe(keys.filter((key) => cluster.groupOfKey(key) === 4).length)
+    expect(keys.filter((key) => cluster.query(cluster.groupOfKey(key), { kind: 'get', key }).kind !== 'value')).toEqual(
+      [],
+    )
+    expect(decodeSizes(cluster.shard(4).query(SIZES_QUERY))?.reduce((sum, size) => sum + size.keys, 0)).toBe(
+      keys.filter((key) => cluster.groupOfKey(key) === 4).length,
+    )
     cluster.change({ kind: 'undo', after: 1, nodes: NODES })
     cluster.finish(cluster.plan())
     expect(cluster.table.groups.map(({ id }) => cluster.shard(id).describe())).toEqual(before)
@@ -40,7 +53,9 @@ describe('a move', () => {
     const outcomes = new Set<string | undefined>()
     for (let steps = 1, hasEnded = false; !hasEnded; steps++) {
       const story = new Story(steps % 4)
-      story.onAsked = () => { story.writeAny() }
+      story.onAsked = () => {
+        story.writeAny()
+      }
       hasEnded = story.runWhile(() => story.asked.length < steps)
       story.restart()
       if (fate === 'is cancelled') story.change({ kind: 'cancel', after: 1 })
@@ -60,7 +75,9 @@ describe('a move', () => {
   it('is not confused by a second leader that still runs it', () => {
     for (let delayMs = 0; delayMs < 60; delayMs += 5) {
       const story = new Story(delayMs)
-      story.onAsked = () => { story.writeAny() }
+      story.onAsked = () => {
+        story.writeAny()
+      }
       story.start(story.plan(SMALL))
       story.advance(delayMs)
       story.start(story.plan({ ...SMALL, pageBytesMin: 37 }))
@@ -75,7 +92,10 @@ describe('a move', () => {
     story.write({ kind: 'put', key: story.key, value: new Uint8Array(256 * 1024).fill(7) })
     for (let count = 0; count < 2_100; count++) story.operate(1, { kind: 'enqueue', key: `{${story.key}}queue`, value })
     story.finish(story.plan())
-    expect([story.outcome, story.query(2, { kind: 'length', key: `{${story.key}}queue` })]).toEqual(['done', { kind: 'number', value: 2_100 }])
+    expect([story.outcome, story.query(2, { kind: 'length', key: `{${story.key}}queue` })]).toEqual([
+      'done',
+      { kind: 'number', value: 2_100 },
+    ])
     expect(Math.max(...story.asked.map(({ payload }) => payload.length))).toBeLessThan(256 * 1024)
     expect(story.asked.filter((ask) => stepOf(ask) === 'forget')).toHaveLength(9)
   })
@@ -83,22 +103,33 @@ describe('a move', () => {
   it('carries a queue that grows while the copy is in another queue of its slot', () => {
     const story = new Story()
     const [long, short] = [`{${story.key}}long`, `{${story.key}}short`]
-    const enqueue = (key: string, count: number): void => { for (let each = 0; each < count; each++) story.operate(1, { kind: 'enqueue', key, value }) }
+    const enqueue = (key: string, count: number): void => {
+      for (let each = 0; each < count; each++) story.operate(1, { kind: 'enqueue', key, value })
+    }
     enqueue(short, 1)
     enqueue(long, 40)
     story.runWhile(() => story.shard(2).objects.queues.length(long) < 10)
     enqueue(short, 40)
     story.finish(story.plan(SMALL))
-    expect([story.outcome, story.query(2, { kind: 'length', key: short })]).toEqual(['done', { kind: 'number', value: 41 }])
+    expect([story.outcome, story.query(2, { kind: 'length', key: short })]).toEqual([
+      'done',
+      { kind: 'number', value: 41 },
+    ])
   })
 
   it('lets the source answer a retry of what it applied, and keeps `moved` as the answer of its sequence', () => {
     const story = new Story()
     const clientId = '00000000000000aa'
     const operation: Operation = { kind: 'add', key: `{${story.key}}n`, delta: 1 }
-    const send = (sequence: number): unknown => decodeReply(story.shard(1).apply(encodeCommand({ kind: 'operate', clientId, sequence, lowestOutstanding: 1, operation })))
+    const send = (sequence: number): unknown =>
+      decodeReply(
+        story.shard(1).apply(encodeCommand({ kind: 'operate', clientId, sequence, lowestOutstanding: 1, operation })),
+      )
     story.shard(1).apply(encodeCommand({ kind: 'open-session', clientId, after: 0 }))
-    const answers = [{ kind: 'number', value: 1 }, { kind: 'moved', group: 2, version: 1 }]
+    const answers = [
+      { kind: 'number', value: 1 },
+      { kind: 'moved', group: 2, version: 1 },
+    ]
     send(1)
     story.finish(story.plan())
     expect([send(1), send(2)]).toEqual(answers)
@@ -111,10 +142,16 @@ describe('a move', () => {
     const story = new Story()
     for (const key of story.keys) story.write({ kind: 'put', key, value })
     story.runUntil('freeze')
-    const scan = (group: number): unknown => decodeOwnedPage(story.shard(group).query(encodeOwnedScan({ kind: 'list', from: '', limit: 10 })))?.reply
+    const scan = (group: number): unknown =>
+      decodeOwnedPage(story.shard(group).query(encodeOwnedScan({ kind: 'list', from: '', limit: 10 })))?.reply
     expect([scan(1), scan(2)]).toMatchObject([{ pairs: [{ key: story.keys[4] }] }, { pairs: [] }])
-    expect([0, 1, 2].map((group) => story.query(group, { kind: 'get', key: story.key }))).toMatchObject([1, 2, 1].map((group) => ({ kind: 'moved', group })))
-    expect([1, 0].map((group) => story.query(group, { kind: 'lock', key: story.key }))).toMatchObject([{ kind: 'moved', group: 0 }, { kind: 'lock' }])
+    expect([0, 1, 2].map((group) => story.query(group, { kind: 'get', key: story.key }))).toMatchObject(
+      [1, 2, 1].map((group) => ({ kind: 'moved', group })),
+    )
+    expect([1, 0].map((group) => story.query(group, { kind: 'lock', key: story.key }))).toMatchObject([
+      { kind: 'moved', group: 0 },
+      { kind: 'lock' },
+    ])
   })
 
   it('waits for a transaction in doubt and says so, and other transactions may run meanwhile', () => {
@@ -123,11 +160,16 @@ describe('a move', () => {
     const id = prepare(story, key, 1)
     story.start(story.plan())
     story.advance(5_000)
-    expect([story.progress?.waitsFor, story.query(1, { kind: 'get', key })]).toEqual([{ transaction: id }, { kind: 'locked', transaction: id }])
+    expect([story.progress?.waitsFor, story.query(1, { kind: 'get', key })]).toEqual([
+      { transaction: id },
+      { kind: 'locked', transaction: id },
+    ])
     const second = prepare(story, `${key}2`, 2)
     for (const each of [id, second]) commit(story, each)
     story.advance(5_000)
-    expect([story.outcome, ...[key, `${key}2`].map((each) => story.query(2, { kind: 'get', key: each }).kind)]).toEqual(['done', 'value', 'value'])
+    expect([story.outcome, ...[key, `${key}2`].map((each) => story.query(2, { kind: 'get', key: each }).kind)]).toEqual(
+      ['done', 'value', 'value'],
+    )
   })
 
   it.each([30, 250])('gets its turn although transactions of %i ms overlap without end', (ms) => {
@@ -175,17 +217,32 @@ describe('a move is taken back', () => {
   it('if keys change faster than they are copied', () => {
     const story = new Story()
     let count = 0
-    story.onAsked = () => { for (let each = 0; each < 3; each++) story.operate(1, { kind: 'put', key: `{${story.key}}${count++ % 20}`, value: utf8Encode(`${count}`.repeat(20)) }) }
+    story.onAsked = () => {
+      for (let each = 0; each < 3; each++)
+        story.operate(1, {
+          kind: 'put',
+          key: `{${story.key}}${count++ % 20}`,
+          value: utf8Encode(`${count}`.repeat(20)),
+        })
+    }
     story.finish(story.plan(SMALL))
     story.expectSound()
     expect(story.outcome).toBe('too-fast')
   })
 
-  it.each([[4, 'too-fast'], [1, 'done']])('if a queue grows faster than it is copied (%i jobs a page: %s)', (jobs, outcome) => {
+  it.each([
+    [4, 'too-fast'],
+    [1, 'done'],
+  ])('if a queue grows faster than it is copied (%i jobs a page: %s)', (jobs, outcome) => {
     const story = new Story()
-    const enqueue = (count: number): void => { for (let each = 0; each < count; each++) story.write({ kind: 'enqueue', key: story.key, value: utf8Encode('job'.repeat(30)) }) }
+    const enqueue = (count: number): void => {
+      for (let each = 0; each < count; each++)
+        story.write({ kind: 'enqueue', key: story.key, value: utf8Encode('job'.repeat(30)) })
+    }
     enqueue(100)
-    story.onAsked = (ask) => { if (stepOf(ask) === 'load' && story.asked.length < 400) enqueue(jobs) }
+    story.onAsked = (ask) => {
+      if (stepOf(ask) === 'load' && story.asked.length < 400) enqueue(jobs)
+    }
     story.finish(story.plan({ pageBytesMin: 500, pageBytesMax: 500, spaceCheckBytes: 500 }))
     story.expectSound()
     expect(story.outcome).toBe(outcome)
@@ -196,13 +253,28 @@ describe('a move is taken back', () => {
     story.runUntil('freeze')
     const step = decodeStep(story.asked.findLast((ask) => stepOf(ask) === 'load')?.payload ?? value)
     if (step?.kind !== 'load') expect.fail()
-    story.shard(2).apply(encodeStep({ ...step, page: { ...step.page, from: step.page.to, isContinued: false, entries: [{ name: `p{${story.key}}stray`, value }] } }))
+    story
+      .shard(2)
+      .apply(
+        encodeStep({
+          ...step,
+          page: {
+            ...step.page,
+            from: step.page.to,
+            isContinued: false,
+            entries: [{ name: `p{${story.key}}stray`, value }],
+          },
+        }),
+      )
     story.finish(story.plan())
     story.expectSound()
     expect(story.outcome).toBe('differs')
   })
 
-  it.each([['load', [1]], ['freeze', []]])('with a silent target after `%s`: a frozen source must wait for it', (step, owners) => {
+  it.each([
+    ['load', [1]],
+    ['freeze', []],
+  ])('with a silent target after `%s`: a frozen source must wait for it', (step, owners) => {
     const story = new Story()
     story.runUntil(step)
     story.down.add(2)
@@ -211,7 +283,10 @@ describe('a move is taken back', () => {
     expect(story.progress?.waitsFor).toEqual({ group: 2 })
     story.change({ kind: 'cancel', after: 1 })
     story.advance(10_000)
-    expect([story.owners(), story.table.moves[0]?.state]).toEqual([owners, step === 'load' ? 'taken-back' : 'taking-back'])
+    expect([story.owners(), story.table.moves[0]?.state]).toEqual([
+      owners,
+      step === 'load' ? 'taken-back' : 'taking-back',
+    ])
     story.down.clear()
     tend(story, 2)
     story.advance(10_000)
@@ -234,18 +309,24 @@ describe('the leader of a group', () => {
     expect([ended.length, needsTending(story.shard(1), story.table)]).toEqual([1, false])
   })
 
-  it.each(['freeze', 'forget'])('takes its slots back from a group that the recovered table does not know (lost after `%s`)', (step) => {
-    const story = new Story()
-    story.change({ kind: 'cancel', after: 1 })
-    const before = story.configuration.snapshot()
-    story.change({ kind: 'add', after: 1, nodes: NODES })
-    story.runUntil(step)
-    story.configuration.restore(before)
-    story.down.add(3)
-    const ended = tend(story, 1)
-    story.advance(10_000)
-    expect([ended.length, story.shard(1).status()]).toMatchObject([1, { slots: story.first.groups[0]?.slots, move: null }])
-  })
+  it.each(['freeze', 'forget'])(
+    'takes its slots back from a group that the recovered table does not know (lost after `%s`)',
+    (step) => {
+      const story = new Story()
+      story.change({ kind: 'cancel', after: 1 })
+      const before = story.configuration.snapshot()
+      story.change({ kind: 'add', after: 1, nodes: NODES })
+      story.runUntil(step)
+      story.configuration.restore(before)
+      story.down.add(3)
+      const ended = tend(story, 1)
+      story.advance(10_000)
+      expect([ended.length, story.shard(1).status()]).toMatchObject([
+        1,
+        { slots: story.first.groups[0]?.slots, move: null },
+      ])
+    },
+  )
 
   it('keeps its slots frozen if only its own table does not know their target yet', () => {
     const story = new Story()

@@ -7,7 +7,17 @@ import { rangesOf, SLOTS, slotsIn } from '../slots'
 import type { Holdings } from './holdings'
 import { Receiving } from './receiving'
 import { Sending } from './sending'
-import { encodePage, PHASES, START, type Beginning, type MoveStatus, type Page, type PageRequest, type ShardStatus, type Step } from './steps'
+import {
+  encodePage,
+  PHASES,
+  START,
+  type Beginning,
+  type MoveStatus,
+  type Page,
+  type PageRequest,
+  type ShardStatus,
+  type Step,
+} from './steps'
 
 /** Of one step. All writes of the process wait while it is applied. */
 const FORGOTTEN_ENTRIES_MAX = 250
@@ -35,7 +45,11 @@ export class Ownership {
   #move: Part | null = null
 
   /** `holderOf` returns a transaction that holds keys of the slots, or null. */
-  constructor(slots: readonly number[], holdings: Holdings, holderOf: (isMoving: (slot: number) => boolean) => string | null) {
+  constructor(
+    slots: readonly number[],
+    holdings: Holdings,
+    holderOf: (isMoving: (slot: number) => boolean) => string | null,
+  ) {
     this.#owned = new Set(slots)
     this.#ranges = rangesOf(slots)
     this.#holdings = holdings
@@ -64,7 +78,9 @@ export class Ownership {
     return this.#move?.side.phase === 'closing' && this.#move.slots.has(slot)
   }
 
-  /** Returns the other group of the slot's last move. Undefined if the slot is owned here, or never moved here or away. */
+  /**
+   * Returns the other group of the slot's last move. Undefined if the slot is owned here, or never moved here or away.
+   */
   peerOf(slot: number): number | undefined {
     return this.#hints.get(slot)?.group
   }
@@ -81,20 +97,41 @@ export class Ownership {
     const move = 'id' in step && step.id === this.#move?.id ? this.#move : null
     switch (step.kind) {
       case 'receive':
-      case 'send': this.#begin(step); break
-      case 'load': if (move) this.#loadPage(move, step.page); break
-      case 'freeze': if (move) this.#freeze(move); break
-      case 'reopen': if (move?.side.phase === 'closing') move.side.phase = 'sending'; break
-      case 'refuse': this.#end(step.id, move?.side instanceof Receiving); break
-      case 'thaw': this.#thaw(step.id, move, step.isRefused); break
-      case 'settle': this.#settle(step.version, step.slots); break
-      case 'forget': this.#forget()
+      case 'send':
+        this.#begin(step)
+        break
+      case 'load':
+        if (move) this.#loadPage(move, step.page)
+        break
+      case 'freeze':
+        if (move) this.#freeze(move)
+        break
+      case 'reopen':
+        if (move?.side.phase === 'closing') move.side.phase = 'sending'
+        break
+      case 'refuse':
+        this.#end(step.id, move?.side instanceof Receiving)
+        break
+      case 'thaw':
+        this.#thaw(step.id, move, step.isRefused)
+        break
+      case 'settle':
+        this.#settle(step.version, step.slots)
+        break
+      case 'forget':
+        this.#forget()
     }
   }
 
   #part(kind: Beginning['kind'], id: number, ranges: SlotRanges, peer: number): Part {
     const slots = new Set(slotsIn(ranges))
-    return { id, ranges, slots, peer, side: kind === 'send' ? new Sending(slots, this.#holdings) : new Receiving(slots, this.#holdings) }
+    return {
+      id,
+      ranges,
+      slots,
+      peer,
+      side: kind === 'send' ? new Sending(slots, this.#holdings) : new Receiving(slots, this.#holdings),
+    }
   }
 
   #begin({ kind, id, version, slots, peer }: Beginning): void {
@@ -108,7 +145,8 @@ export class Ownership {
   }
 
   #loadPage({ side, slots }: Part, page: Page): void {
-    if (side instanceof Receiving && side.take(page)) this.#settle(this.#version + 1, rangesOf([...this.#owned, ...slots]))
+    if (side instanceof Receiving && side.take(page))
+      this.#settle(this.#version + 1, rangesOf([...this.#owned, ...slots]))
   }
 
   #freeze(move: Part): void {
@@ -159,7 +197,11 @@ export class Ownership {
 
   #forget(): void {
     let slot = this.#leftover()
-    for (let count = 0, bytes = 0; slot !== null && count < FORGOTTEN_ENTRIES_MAX && bytes < FORGOTTEN_BYTES_MAX; count++) {
+    for (
+      let count = 0, bytes = 0;
+      slot !== null && count < FORGOTTEN_ENTRIES_MAX && bytes < FORGOTTEN_BYTES_MAX;
+      count++
+    ) {
       const removed = this.#holdings.removeFirst(slot)
       if (removed === null) slot = this.#leftover()
       else bytes += removed
@@ -174,11 +216,27 @@ export class Ownership {
 
   status(): Omit<ShardStatus, 'isBusy'> {
     const move = this.#move && this.#statusOf(this.#move)
-    return { version: this.#version, slots: this.#ranges, lastMoveId: this.#lastMoveId, move, hasLeftovers: this.#leftover() !== null }
+    return {
+      version: this.#version,
+      slots: this.#ranges,
+      lastMoveId: this.#lastMoveId,
+      move,
+      hasLeftovers: this.#leftover() !== null,
+    }
   }
 
   #statusOf({ id, ranges, slots, peer, side }: Part): MoveStatus {
-    const status = { id, phase: side.phase, slots: ranges, peer, bytes: this.#holdings.total(slots).bytes, cursor: START, readAt: 0, holder: null, notedBytes: 0 }
+    const status = {
+      id,
+      phase: side.phase,
+      slots: ranges,
+      peer,
+      bytes: this.#holdings.total(slots).bytes,
+      cursor: START,
+      readAt: 0,
+      holder: null,
+      notedBytes: 0,
+    }
     if (side instanceof Receiving) return { ...status, cursor: side.cursor, readAt: side.readAt }
     return { ...status, holder: this.#holderOf((slot) => slots.has(slot)), notedBytes: side.notedBytes }
   }
@@ -193,7 +251,11 @@ export class Ownership {
 
   save(out: ByteWriter): void {
     const move = this.#move
-    out.varint(this.#version).varint(this.#lastMoveId).raw(this.#slotsAndHints()).byte(Number(move !== null))
+    out
+      .varint(this.#version)
+      .varint(this.#lastMoveId)
+      .raw(this.#slotsAndHints())
+      .byte(Number(move !== null))
     move?.side.save(out.byte(PHASES.indexOf(move.side.phase)).varint(move.id).text(move.ranges).varint(move.peer))
   }
 
@@ -204,7 +266,12 @@ export class Ownership {
     reader.list(() => this.#hints.set(reader.varint() % SLOTS, { group: reader.varint(), version: reader.varint() }))
     if (!reader.flag()) return
     const phase = readChoice(reader, PHASES)
-    this.#move = this.#part(phase === 'receiving' || phase === 'differs' ? 'receive' : 'send', reader.varint(), readRanges(reader), reader.varint())
+    this.#move = this.#part(
+      phase === 'receiving' || phase === 'differs' ? 'receive' : 'send',
+      reader.varint(),
+      readRanges(reader),
+      reader.varint(),
+    )
     this.#move.side.phase = phase
     this.#move.side.load(reader)
   }

@@ -6,18 +6,28 @@ import { PAGE_BYTES_MAX, type Page } from './steps'
 export const PACE_LIMITS = {
   pageBytesMin: 16 * 1024,
   pageBytesMax: PAGE_BYTES_MAX,
-  /** Pages shrink if one takes this much longer than a step without data, because writes wait behind it. They grow below half of it. */
+  /**
+   * Pages shrink if one takes this much longer than a step without data, because writes wait behind it. They grow below
+   * half of it.
+   */
   pageDelayMs: 80,
-  /** The source freezes after a round of changes that fits one page, or that is at most this large and no longer shrinks. */
+  /**
+   * The source freezes after a round of changes that fits one page, or that is at most this large and no longer
+   * shrinks.
+   */
   fewBytes: 128 * 1024,
-  /** The move is taken back after this many rounds that do not shrink by a tenth. A round far above `fewBytes` counts twice. */
+  /**
+   * The move is taken back after this many rounds that do not shrink by a tenth. A round far above `fewBytes` counts
+   * twice.
+   */
   stalledRoundsMax: 6,
   /** It is also taken back if the writes are ahead of the copy in this many checks in a row. */
   losingChecksMax: 6,
 }
 type PaceLimits = Readonly<typeof PACE_LIMITS>
 
-export const bytesOf = ({ entries }: Page): number => entries.reduce((sum, { name, value }) => sum + name.length + (value?.length ?? 0), 0)
+export const bytesOf = ({ entries }: Page): number =>
+  entries.reduce((sum, { name, value }) => sum + name.length + (value?.length ?? 0), 0)
 
 export class PageSize {
   bytes: number
@@ -60,7 +70,10 @@ export class PageSize {
   }
 }
 
-/** One attempt to catch up with the source. The first round copies the slots. Each later one ends with the last change that was noted when it began. */
+/**
+ * One attempt to catch up with the source. The first round copies the slots. Each later one ends with the last change
+ * that was noted when it began.
+ */
 export class Chase {
   readonly #limits: PaceLimits
   #round = { until: -1, bytes: 0 }
@@ -92,11 +105,13 @@ export class Chase {
   }
 
   /**
-   * A round of large slots takes minutes, so a lost chase must show before its end. The writes are ahead if the notes have grown by more than was copied.
-   * Notes stop growing once all entries have changed, so from then on the number of changes says whether the writes go on.
+   * A round of large slots takes minutes, so a lost chase must show before its end. The writes are ahead if the notes
+   * have grown by more than was copied. Notes stop growing once all entries have changed, so from then on the number of
+   * changes says whether the writes go on.
    */
   check(notedBytes: number): void {
-    const isLosing = this.#since !== null && notedBytes - this.#since.notedBytes > this.#since.copiedBytes && this.#surplus > 0
+    const isLosing =
+      this.#since !== null && notedBytes - this.#since.notedBytes > this.#since.copiedBytes && this.#surplus > 0
     this.#losingChecks = isLosing ? this.#losingChecks + 1 : 0
     this.#surplus = 0
     if (!isLosing) this.#since = { notedBytes, copiedBytes: 0 }
@@ -106,7 +121,7 @@ export class Chase {
   copied(page: Page, pageBytes: number): boolean {
     const { fewBytes } = this.#limits
     const { until } = this.#round
-    const bytes = this.#round.bytes += bytesOf(page)
+    const bytes = (this.#round.bytes += bytesOf(page))
     if (this.#since) this.#since.copiedBytes += bytesOf(page)
     this.#surplus += page.readAt - (this.#readAt ?? page.readAt) - page.entries.length
     this.#readAt = page.readAt

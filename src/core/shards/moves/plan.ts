@@ -1,4 +1,7 @@
-/** Works through the moves of the table, one at a time and in the order of their ids. Then it ends the groups that leave. */
+/**
+ * Works through the moves of the table, one at a time and in the order of their ids. Then it ends the groups that
+ * leave.
+ */
 import { pause, type Procedure } from '../procedure'
 import { isPlanRunning, isUnfinished } from '../table'
 import { Calls } from './calls'

@@ -57,6 +57,11 @@ export class Receiving {
   }
 
   addTo(print: Fingerprint): void {
-    print.number(this.cursor.slot).text(this.cursor.place).number(this.cursor.offset).number(this.readAt).bytes(this.#pieces)
+    print
+      .number(this.cursor.slot)
+      .text(this.cursor.place)
+      .number(this.cursor.offset)
+      .number(this.readAt)
+      .bytes(this.#pieces)
   }
 }

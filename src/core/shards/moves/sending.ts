@@ -1,4 +1,7 @@
-/** The source of a move. It notes which entries of the slots change, and reads pages: first the slots, then the noted entries. */
+/**
+ * The source of a move. It notes which entries of the slots change, and reads pages: first the slots, then the noted
+ * entries.
+ */
 import type { ByteReader, ByteWriter } from '../../base'
 import { Fingerprint, FingerprintSum, OrderedKeys } from '../../statemachine'
 import { SLOTS } from '../slots'
@@ -60,22 +63,38 @@ export class Sending {
     this.#sum.add(printOf(note))
   }
 
-  /** A noted entry comes only with its note. Else a new item of a queue could come before an earlier one that the cursor had passed. */
-  * #entriesFrom(from: Cursor): Generator<{ readonly slot: number; readonly place: string; readonly name: string }> {
+  /**
+   * A noted entry comes only with its note. Else a new item of a queue could come before an earlier one that the cursor
+   * had passed.
+   */
+  *#entriesFrom(from: Cursor): Generator<{ readonly slot: number; readonly place: string; readonly name: string }> {
     const placeIn = (slot: number): string => (slot === from.slot ? from.place : '')
     for (const slot of this.#slots) {
-      if (slot >= from.slot) for (const name of this.#holdings.names(slot, placeIn(slot))) if (!this.#changes.has(name)) yield { slot, place: name, name }
+      if (slot >= from.slot)
+        for (const name of this.#holdings.names(slot, placeIn(slot)))
+          if (!this.#changes.has(name)) yield { slot, place: name, name }
     }
-    for (const note of this.#notes.from(placeIn(SLOTS))) yield { slot: SLOTS, place: note, name: note.slice(NUMBER_DIGITS) }
+    for (const note of this.#notes.from(placeIn(SLOTS)))
+      yield { slot: SLOTS, place: note, name: note.slice(NUMBER_DIGITS) }
   }
 
-  /** A value that is larger than a page goes in pieces. If it changes between them, its note comes later and replaces it. */
+  /**
+   * A value that is larger than a page goes in pieces. If it changes between them, its note comes later and replaces
+   * it.
+   */
   page(from: Cursor, bytesWanted: number): Page {
     const bytesMax = Math.max(1, Math.min(bytesWanted, PAGE_BYTES_MAX))
     const entries: Entry[] = []
     let [to, bytes, isContinued] = [from, 0, false]
-    const page = (isLast: boolean): Page =>
-      ({ from, to, readAt: this.#lastChange, isContinued, entries, isLast, total: isLast && this.phase === 'frozen' ? this.#holdings.total(this.#slots) : null })
+    const page = (isLast: boolean): Page => ({
+      from,
+      to,
+      readAt: this.#lastChange,
+      isContinued,
+      entries,
+      isLast,
+      total: isLast && this.phase === 'frozen' ? this.#holdings.total(this.#slots) : null,
+    })
     for (const { slot, place, name } of this.#entriesFrom(from)) {
       const offset = slot === from.slot && place === from.place ? from.offset : 0
       const value = this.#holdings.read(addressOf(name))?.subarray(offset) ?? null
@@ -93,7 +112,10 @@ export class Sending {
   }
 
   save(out: ByteWriter): void {
-    out.varint(this.#notesMax).varint(this.#lastChange).list([...this.#changes], ([name, { change }]) => out.text(name).varint(change))
+    out
+      .varint(this.#notesMax)
+      .varint(this.#lastChange)
+      .list([...this.#changes], ([name, { change }]) => out.text(name).varint(change))
   }
 
   load(reader: ByteReader): void {

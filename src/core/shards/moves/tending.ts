@@ -1,4 +1,7 @@
-/** What the leader of a group does for its own slots, so that they depend neither on the configuration group nor on having seen every step. */
+/**
+ * What the leader of a group does for its own slots, so that they depend neither on the configuration group nor on
+ * having seen every step.
+ */
 import type { ShardTable } from '../../observation'
 import { pause, type Procedure } from '../procedure'
 import { covers, slotsIn } from '../slots'
@@ -16,7 +19,9 @@ interface Tended {
   peerOf(slot: number): number | undefined
 }
 
-/** Returns a group that has got slots which the table still gives to this one, if the table knows none of those groups. */
+/**
+ * Returns a group that has got slots which the table still gives to this one, if the table knows none of those groups.
+ */
 function unknownPeer(shard: Tended, status: ShardStatus, table: ShardTable): number | undefined {
   const entry = groupOf(table, shard.group)
   if (entry?.version !== status.version || entry.slots === status.slots) return undefined
@@ -28,7 +33,14 @@ export function needsTending(shard: Tended, table: ShardTable): boolean {
   const entry = groupOf(table, shard.group)
   const status = shard.status()
   const { version, move, hasLeftovers } = status
-  return entry !== undefined && (entry.version !== version || hasLeftovers || move?.phase === 'closing' || move?.phase === 'frozen' || unknownPeer(shard, status, table) !== undefined)
+  return (
+    entry !== undefined &&
+    (entry.version !== version ||
+      hasLeftovers ||
+      move?.phase === 'closing' ||
+      move?.phase === 'frozen' ||
+      unknownPeer(shard, status, table) !== undefined)
+  )
 }
 
 /** Returns once the group needs no more tending. */
@@ -48,7 +60,8 @@ export function* tendShard(shard: Tended, table: () => ShardTable): Procedure<vo
     const status = shard.status()
     const move = status.move?.id === before?.id && status.move?.phase === before?.phase ? status.move : null
     if (move?.phase === 'closing') yield* calls.step(group, { kind: 'reopen', id: move.id })
-    if (move?.phase === 'frozen') yield* finishHandOver(calls, { id: move.id, slots: move.slots, from: group, to: move.peer })
+    if (move?.phase === 'frozen')
+      yield* finishHandOver(calls, { id: move.id, slots: move.slots, from: group, to: move.peer })
     yield* calls.forget(group, status)
     yield* calls.reportIfAhead(group, status, table())
     // The table here may only be old, so the configuration group decides.

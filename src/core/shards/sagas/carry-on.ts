@@ -8,7 +8,10 @@ import { drawNonce, send, type Heard, type StepFailure } from '../transactions/r
 import { nextOf, toldKeys, type Running } from './log'
 import { slotOfStep } from './saga'
 
-/** How an attempt ended. If it had no effect, `movedTo` and `floor` say what the next one must do better; 0 says nothing. */
+/**
+ * How an attempt ended. If it had no effect, `movedTo` and `floor` say what the next one must do better; 0 says
+ * nothing.
+ */
 interface Ending {
   readonly isDone: boolean
   readonly failure: StepFailure | null
@@ -33,13 +36,24 @@ export function* carryOn(id: string, leader: LedgerLeader): Procedure<void> {
       yield* send(home, { kind: 'saga-try', id, group, nonce: drawNonce(random), floor: last.floor }, times.askMs)
       if (logged() !== running) continue
     } else {
-      const heard = yield* send(attempt.group, { kind: 'saga-step', attempt: attempt.id, transaction, isUndo: running.failure !== null }, times.askMs)
+      const heard = yield* send(
+        attempt.group,
+        { kind: 'saga-step', attempt: attempt.id, transaction, isUndo: running.failure !== null },
+        times.askMs,
+      )
       // A group that was removed held no receipt, so the attempt had no effect there.
-      const ending = heard.kind === 'silent' && (yield* isGone(attempt.group, leader)) ? NO_EFFECT : endingOf(heard, running.failure !== null)
+      const ending =
+        heard.kind === 'silent' && (yield* isGone(attempt.group, leader))
+          ? NO_EFFECT
+          : endingOf(heard, running.failure !== null)
       if (logged() !== undefined) leader.watch.waits.set(id, ending === null ? obstacleIn(heard, attempt.group) : null)
       if (ending !== null) {
         last = ending
-        yield* send(home, { kind: 'saga-note', id, attempt: attempt.id, isDone: ending.isDone, failure: ending.failure }, times.askMs)
+        yield* send(
+          home,
+          { kind: 'saga-note', id, attempt: attempt.id, isDone: ending.isDone, failure: ending.failure },
+          times.askMs,
+        )
         if (logged() !== running && (ending.isDone || ending.failure !== null)) {
           setbacks = 0
           continue

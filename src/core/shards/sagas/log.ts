@@ -20,24 +20,45 @@ export function nextOf({ saga: { steps }, done, failure }: Running): Transaction
 }
 
 /** A cut never leaves half of a character. */
-export const startOfKey = (key: string, charactersMax: number): string => key.slice(0, charactersMax).replace(/[\ud800-\udbff]$/, '')
+export const startOfKey = (key: string, charactersMax: number): string =>
+  key.slice(0, charactersMax).replace(/[\ud800-\udbff]$/, '')
 
 /** Returns the start of the first keys. */
-export const toldKeys = (keys: readonly string[]): string[] => keys.slice(0, TRANSACTIONS_TOLD.keysMax).map((key) => startOfKey(key, TRANSACTIONS_TOLD.keyCharactersMax))
+export const toldKeys = (keys: readonly string[]): string[] =>
+  keys.slice(0, TRANSACTIONS_TOLD.keysMax).map((key) => startOfKey(key, TRANSACTIONS_TOLD.keyCharactersMax))
 
 /** The more steps a saga has, the fewer keys it names of each, so that observations stay small. */
 export function summaryOf(id: string, { saga: { steps }, done, failure }: Running): SagaSummary {
   const keysMax = Math.floor(SAGA_STEPS_MAX / steps.length)
-  return { id, done, failure, steps: steps.map((step) => ({ slot: slotOfStep(step.do), keys: toldKeys(step.do.write.slice(0, keysMax).map(({ key }) => key)) })) }
+  return {
+    id,
+    done,
+    failure,
+    steps: steps.map((step) => ({
+      slot: slotOfStep(step.do),
+      keys: toldKeys(step.do.write.slice(0, keysMax).map(({ key }) => key)),
+    })),
+  }
 }
 
-const RUNNING = fields<Running>({ serial: NUMBER, saga: SAGA, done: NUMBER, failure: FAILURE, attempt: orNull(fields({ id: TEXT, group: NUMBER })) })
+const RUNNING = fields<Running>({
+  serial: NUMBER,
+  saga: SAGA,
+  done: NUMBER,
+  failure: FAILURE,
+  attempt: orNull(fields({ id: TEXT, group: NUMBER })),
+})
 
 export class SagaLog {
   readonly running = new Records(checked(RUNNING, (running) => nextOf(running) !== null))
-  readonly finished = new Records(fields<{ serial: number; summary: SagaSummary }>({ serial: NUMBER, summary: SUMMARY }))
+  readonly finished = new Records(
+    fields<{ serial: number; summary: SagaSummary }>({ serial: NUMBER, summary: SUMMARY }),
+  )
   readonly #nextSerial = new Mark()
-  /** A `saga-begin` that was first sent before this place may be a copy of one that was refused, or whose saga is forgotten. */
+  /**
+   * A `saga-begin` that was first sent before this place may be a copy of one that was refused, or whose saga is
+   * forgotten.
+   */
   readonly #floor = new Mark()
   readonly saved = [this.running, this.finished, this.#nextSerial, this.#floor]
   readonly #limits: LedgerLimits
@@ -52,10 +73,13 @@ export class SagaLog {
 
   summary(id: string): SagaSummary | null {
     const running = this.running.get(id)
-    return running ? summaryOf(id, running) : this.finished.get(id)?.summary ?? null
+    return running ? summaryOf(id, running) : (this.finished.get(id)?.summary ?? null)
   }
 
-  /** `refusal`: why the group begins no saga now. A refusal holds for every later copy too, so the client may begin again under a new id. */
+  /**
+   * `refusal`: why the group begins no saga now. A refusal holds for every later copy too, so the client may begin
+   * again under a new id.
+   */
   begin(id: string, after: number, saga: Saga, refusal: LedgerReply | null): LedgerReply {
     if (this.summary(id) !== null) return { kind: 'done' }
     if (after < this.#floor.value || after > this.place) return { kind: 'too-late', floor: this.#floor.value }
@@ -76,7 +100,8 @@ export class SagaLog {
     if (before?.attempt?.id !== attempt) return false
     const direction = before.failure === null ? 1 : -1
     const after: Running = {
-      ...before, attempt: null,
+      ...before,
+      attempt: null,
       done: before.done + (isDone ? direction : 0),
       failure: before.failure ?? (failure && !isDone ? { ...failure, step: before.done } : null),
     }
@@ -88,6 +113,7 @@ export class SagaLog {
   #finish(id: string, ended: Running): void {
     this.running.delete(id)
     this.finished.set(id, { serial: ended.serial, summary: summaryOf(id, ended) })
-    for (const [, { serial }] of this.finished.trim(this.#limits.finishedSagasMax, this.#limits.finishedSagaBytesMax)) this.#floor.raiseTo(serial + 1)
+    for (const [, { serial }] of this.finished.trim(this.#limits.finishedSagasMax, this.#limits.finishedSagaBytesMax))
+      this.#floor.raiseTo(serial + 1)
   }
 }

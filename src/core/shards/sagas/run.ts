@@ -18,11 +18,19 @@ export type SagaOutcome =
 
 type OnProgress = (progress: SagaProgress) => void
 
-/** `untilMs` is a time of the reach's clock. `onProgress` hears of the saga when it is first seen, and after each change that the client sees. */
+/**
+ * `untilMs` is a time of the reach's clock. `onProgress` hears of the saga when it is first seen, and after each change
+ * that the client sees.
+ */
 export const runSaga = (saga: Saga, routes: Routes, untilMs: number, onProgress?: OnProgress): Procedure<SagaOutcome> =>
   untilSettled(() => attempt(saga, routes, untilMs, onProgress), routes.times, untilMs)
 
-function* attempt(saga: Saga, routes: Routes, untilMs: number, onProgress?: OnProgress): Procedure<SagaOutcome | Again<SagaOutcome>> {
+function* attempt(
+  saga: Saga,
+  routes: Routes,
+  untilMs: number,
+  onProgress?: OnProgress,
+): Procedure<SagaOutcome | Again<SagaOutcome>> {
   const reach = yield* currentReach()
   const { times } = routes
   const leftMs = (): number => Math.max(untilMs - reach.nowMs(), times.graceMs)
@@ -34,10 +42,18 @@ function* attempt(saga: Saga, routes: Routes, untilMs: number, onProgress?: OnPr
   const begun = yield* send(group, { kind: 'saga-begin', id, after: place.place, saga }, leftMs())
   if (begun.kind === 'done') return yield* endOf(id, group, routes, untilMs, onProgress)
   const isInDoubt = begun.mayHaveActed && (begun.kind === 'silent' || begun.kind === 'too-late')
-  return isInDoubt ? { kind: 'unknown', id, message: `Group ${group} has not said whether it began ${id}.` } : again(yield* setback(begun, group, key, routes))
+  return isInDoubt
+    ? { kind: 'unknown', id, message: `Group ${group} has not said whether it began ${id}.` }
+    : again(yield* setback(begun, group, key, routes))
 }
 
-function* endOf(id: string, group: number, routes: Routes, untilMs: number, onProgress?: OnProgress): Procedure<SagaOutcome> {
+function* endOf(
+  id: string,
+  group: number,
+  routes: Routes,
+  untilMs: number,
+  onProgress?: OnProgress,
+): Procedure<SagaOutcome> {
   const reach = yield* currentReach()
   let told = ''
   const { times } = routes
@@ -51,7 +67,8 @@ function* endOf(id: string, group: number, routes: Routes, untilMs: number, onPr
     const { state } = progress
     if (told !== `${state} ${saga.done}`) onProgress?.(progress)
     told = `${state} ${saga.done}`
-    if (state === 'done' || state === 'undone') return saga.failure === null ? { kind: 'done', id } : { kind: 'undone', id, ...saga.failure }
+    if (state === 'done' || state === 'undone')
+      return saga.failure === null ? { kind: 'done', id } : { kind: 'undone', id, ...saga.failure }
   }
   return { kind: 'running', id }
 }

@@ -26,15 +26,20 @@ export const slotsOf = (transaction: Transaction): number[] => [...new Set(keysO
 /** Returns the slot of the `do` or `undo` of a step. */
 export const slotOfStep = (transaction: Transaction): number => slotOf(keysOf(transaction)[0] ?? '')
 
-export const writeSaga = (writer: ByteWriter, { steps }: Saga): ByteWriter => writer.list(steps, (step) => {
-  writeTransaction(writer, step.do).byte(step.undo === null ? 0 : 1)
-  if (step.undo !== null) writeTransaction(writer, step.undo)
-})
+export const writeSaga = (writer: ByteWriter, { steps }: Saga): ByteWriter =>
+  writer.list(steps, (step) => {
+    writeTransaction(writer, step.do).byte(step.undo === null ? 0 : 1)
+    if (step.undo !== null) writeTransaction(writer, step.undo)
+  })
 
 /** Fails the reader on a saga that breaks a rule. Values are views. */
 export function readSaga(reader: ByteReader): Saga {
-  const steps = reader.list(() => ({ do: readTransaction(reader), undo: reader.flag() ? readTransaction(reader) : null }))
-  const isSound = (step: SagaStep, at: number): boolean => slotsOf(step.do).length === 1 && (step.undo === null ? at === steps.length - 1 : slotsOf(step.undo).length === 1)
+  const steps = reader.list(() => ({
+    do: readTransaction(reader),
+    undo: reader.flag() ? readTransaction(reader) : null,
+  }))
+  const isSound = (step: SagaStep, at: number): boolean =>
+    slotsOf(step.do).length === 1 && (step.undo === null ? at === steps.length - 1 : slotsOf(step.undo).length === 1)
   if (steps.length === 0 || steps.length > SAGA_STEPS_MAX || !steps.every(isSound)) reader.fail()
   return { steps }
 }

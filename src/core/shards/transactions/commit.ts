@@ -1,4 +1,6 @@
-/** A client's transaction: one log entry if one group owns all its keys, and otherwise two-phase or three-phase commit. */
+/**
+ * A client's transaction: one log entry if one group owns all its keys, and otherwise two-phase or three-phase commit.
+ */
 import { keysOf, type Reply, type Transaction } from '../../statemachine'
 import { all, currentReach, type Procedure, type Reach } from '../procedure'
 import type { CommitTimes } from './limits'
@@ -7,7 +9,12 @@ import { again, busy, setback, untilSettled, type Again, type Failed, type Route
 
 export type TransactionOutcome =
   /** `values` are those of `read`. The id is null if the transaction was one log entry. */
-  | { readonly kind: 'committed'; readonly id: string | null; readonly values: readonly (Uint8Array | null)[]; readonly groups: readonly number[] }
+  | {
+      readonly kind: 'committed'
+      readonly id: string | null
+      readonly values: readonly (Uint8Array | null)[]
+      readonly groups: readonly number[]
+    }
   | Extract<Reply, { kind: 'unmet' }>
   /** The transaction `id` held one of the keys until the time was over. Nothing was changed. */
   | { readonly kind: 'locked'; readonly id: string }
@@ -23,7 +30,11 @@ interface Part {
 }
 
 /** `untilMs` is a time of the reach's clock. */
-export function* transactAcross(transaction: Transaction, routes: Routes, untilMs: number): Procedure<TransactionOutcome> {
+export function* transactAcross(
+  transaction: Transaction,
+  routes: Routes,
+  untilMs: number,
+): Procedure<TransactionOutcome> {
   const commit = new Commit(transaction, routes, untilMs, yield* currentReach())
   return yield* untilSettled(() => commit.attempt(), routes.times, untilMs)
 }
@@ -33,7 +44,11 @@ function split(whole: Transaction, routes: Routes): Part[] {
   const owners = new Map(keysOf(whole).map((key) => [key, routes.groupOf(key)]))
   return [...new Set(owners.values())].map((group) => {
     const isOwn = (key: string): boolean => owners.get(key) === group
-    const transaction = { expect: whole.expect.filter(({ key }) => isOwn(key)), read: whole.read.filter(isOwn), write: whole.write.filter(({ key }) => isOwn(key)) }
+    const transaction = {
+      expect: whole.expect.filter(({ key }) => isOwn(key)),
+      read: whole.read.filter(isOwn),
+      write: whole.write.filter(({ key }) => isOwn(key)),
+    }
     return { group, transaction, keys: keysOf(transaction) as [string, ...string[]] }
   })
 }
@@ -47,7 +62,9 @@ class Commit {
   readonly #untilMs: number
   readonly #reach: Reach
   readonly #times: CommitTimes
-  /** By coordinator: the lowest serial that all groups take. After a forced recovery a coordinator counts from below it. */
+  /**
+   * By coordinator: the lowest serial that all groups take. After a forced recovery a coordinator counts from below it.
+   */
   readonly #floors = new Map<number, number>()
 
   constructor(transaction: Transaction, routes: Routes, untilMs: number, reach: Reach) {
@@ -69,16 +86,33 @@ class Commit {
     if (parts.length === 1) return yield* this.#inOneEntry(first)
     const silence = yield* this.#askSilentGroups(parts)
     if (silence !== null) return again(silence)
-    const { group: coordinator, keys: [key] } = first
+    const {
+      group: coordinator,
+      keys: [key],
+    } = first
     const groups = parts.map(({ group }) => group)
-    const begin = { kind: 'begin', key, groups, nonce: drawNonce(this.#reach.random), floor: this.#floors.get(coordinator) ?? 0 } as const
+    const begin = {
+      kind: 'begin',
+      key,
+      groups,
+      nonce: drawNonce(this.#reach.random),
+      floor: this.#floors.get(coordinator) ?? 0,
+    } as const
     this.#routes.resolves.send(coordinator)
-    const begun = yield* this.#routes.resolves.holdDuring(groups, send(coordinator, begin, this.#leftMs(this.#times.askMs)))
+    const begun = yield* this.#routes.resolves.holdDuring(
+      groups,
+      send(coordinator, begin, this.#leftMs(this.#times.askMs)),
+    )
     if (begun.kind !== 'begun') return again(yield* setback(begun, coordinator, key, this.#routes))
     const { id } = begun
-    const votes = yield* all(parts.map(({ group, transaction: part }) => send(group, { kind: 'prepare', id, groups, part }, this.#leftMs(this.#times.abortAfterMs))))
+    const votes = yield* all(
+      parts.map(({ group, transaction: part }) =>
+        send(group, { kind: 'prepare', id, groups, part }, this.#leftMs(this.#times.abortAfterMs)),
+      ),
+    )
     for (const [at, vote] of votes.entries()) {
-      if (vote.kind === 'too-late') this.#floors.set(coordinator, Math.max(vote.floor, this.#floors.get(coordinator) ?? 0))
+      if (vote.kind === 'too-late')
+        this.#floors.set(coordinator, Math.max(vote.floor, this.#floors.get(coordinator) ?? 0))
       if (vote.kind === 'silent') this.#routes.silent.add(groups[at] as number)
     }
     if (!votes.every(isYes)) return yield* this.#abort(id, coordinator, parts, votes)
@@ -86,12 +120,20 @@ class Commit {
     if (this.#routes.table().commit === 'three-phase') return yield* this.#inThreePhases(committed, coordinator)
     const outcome = yield* this.#decide(id, coordinator, groups, 'commit')
     if (outcome === null) return inDoubt(id, coordinator)
-    return outcome === 'commit' ? committed : again({ kind: 'failed', code: 'busy', message: `Transaction ${id} took too long, and was aborted.` })
+    return outcome === 'commit'
+      ? committed
+      : again({ kind: 'failed', code: 'busy', message: `Transaction ${id} took too long, and was aborted.` })
   }
 
-  /** Returns null once all of them answer again. Without this, each attempt would lock the keys of the other groups until its deadline. */
+  /**
+   * Returns null once all of them answer again. Without this, each attempt would lock the keys of the other groups
+   * until its deadline.
+   */
   *#askSilentGroups(parts: readonly Part[]): Procedure<Failed | null> {
-    for (const { group, keys: [key] } of parts) {
+    for (const {
+      group,
+      keys: [key],
+    } of parts) {
       if (!this.#routes.silent.has(group)) continue
       const heard = yield* send(group, { kind: 'owners', keys: [] }, this.#leftMs(this.#times.askMs))
       if (heard.kind === 'silent') return yield* setback(heard, group, key, this.#routes)
@@ -101,7 +143,11 @@ class Commit {
   }
 
   *#inOneEntry(part: Part): Attempt {
-    const answer = yield* this.#routes.operate({ kind: 'transact', transaction: part.transaction }, part.group, this.#untilMs)
+    const answer = yield* this.#routes.operate(
+      { kind: 'transact', transaction: part.transaction },
+      part.group,
+      this.#untilMs,
+    )
     if (answer.kind === 'unknown') return { ...answer, id: null }
     if (answer.kind === 'failed') {
       yield* this.#routes.moved(part.keys[0], null)
@@ -110,7 +156,8 @@ class Commit {
     const { reply } = answer
     if (reply.kind === 'transacted') return { kind: 'committed', id: null, values: reply.values, groups: [part.group] }
     if (reply.kind === 'unmet') return reply
-    if (reply.kind === 'locked' || reply.kind === 'moved') return again(yield* this.#refused(part, { kind: 'vote', reply, mayHaveActed: false }))
+    if (reply.kind === 'locked' || reply.kind === 'moved')
+      return again(yield* this.#refused(part, { kind: 'vote', reply, mayHaveActed: false }))
     return { kind: 'failed', code: 'refused', message: `Group ${part.group} answered ${reply.kind}.` }
   }
 
@@ -125,15 +172,21 @@ class Commit {
   }
 
   *#abort(id: string, coordinator: number, parts: readonly Part[], votes: readonly Heard[]): Attempt {
-    const outcome = yield* this.#decide(id, coordinator, parts.map(({ group }) => group), 'abort')
+    const outcome = yield* this.#decide(
+      id,
+      coordinator,
+      parts.map(({ group }) => group),
+      'abort',
+    )
     const unmet = votes.map(replyIn).filter((reply) => reply?.kind === 'unmet')
     const final = unmet.find(({ why }) => why === 'mismatch') ?? unmet[0]
     if (final) return final
     const refusals: TransactionOutcome[] = []
-    for (const [at, vote] of votes.entries()) if (!isYes(vote)) refusals.push(yield* this.#refused(parts[at] as Part, vote))
+    for (const [at, vote] of votes.entries())
+      if (!isYes(vote)) refusals.push(yield* this.#refused(parts[at] as Part, vote))
     const locked = refusals.find(({ kind }) => kind === 'locked')
     if (outcome === null) return locked ?? inDoubt(id, coordinator)
-    return again(locked ?? refusals[0] as TransactionOutcome)
+    return again(locked ?? (refusals[0] as TransactionOutcome))
   }
 
   *#refused({ group, keys }: Part, heard: Heard): Procedure<TransactionOutcome> {
@@ -142,18 +195,28 @@ class Commit {
     if (reply?.kind !== 'moved' || keys.length === 1) return yield* setback(heard, group, keys[0], this.#routes)
     const owners = yield* send(group, { kind: 'owners', keys }, this.#leftMs(this.#times.askMs))
     for (const [at, key] of keys.entries()) {
-      const owner = owners.kind === 'owners' ? owners.groups[at] ?? group : group
-      if (owner !== group && this.#routes.groupOf(key) === group) yield* this.#routes.moved(key, { ...reply, group: owner })
+      const owner = owners.kind === 'owners' ? (owners.groups[at] ?? group) : group
+      if (owner !== group && this.#routes.groupOf(key) === group)
+        yield* this.#routes.moved(key, { ...reply, group: owner })
     }
     return busy(group)
   }
 
   /** Once every group has pre-committed, each commits even if the coordinator is gone. */
-  *#inThreePhases(committed: Extract<TransactionOutcome, { kind: 'committed' }> & { readonly id: string }, coordinator: number): Attempt {
+  *#inThreePhases(
+    committed: Extract<TransactionOutcome, { kind: 'committed' }> & { readonly id: string },
+    coordinator: number,
+  ): Attempt {
     const { id, groups } = committed
-    const stages = (yield* all(groups.map((group) => send(group, { kind: 'pre-commit', id }, this.#leftMs(this.#times.askMs))))).map(stageIn)
+    const stages = (yield* all(
+      groups.map((group) => send(group, { kind: 'pre-commit', id }, this.#leftMs(this.#times.askMs))),
+    )).map(stageIn)
     if (!stages.every((stage) => stage === 'pre-committed' || stage === 'commit')) {
-      return { kind: 'unknown', id, message: `Not every group has pre-committed transaction ${id}. The groups end it by themselves.` }
+      return {
+        kind: 'unknown',
+        id,
+        message: `Not every group has pre-committed transaction ${id}. The groups end it by themselves.`,
+      }
     }
     yield* this.#decide(id, coordinator, groups, 'commit')
     return committed
@@ -162,11 +225,15 @@ class Commit {
   #valuesIn(parts: readonly Part[], votes: readonly Heard[]): (Uint8Array | null)[] {
     const values = new Map<string, Uint8Array | null>()
     for (const [at, reply] of votes.map(replyIn).entries()) {
-      if (reply?.kind === 'transacted') parts[at]?.transaction.read.forEach((key, place) => values.set(key, reply.values[place] ?? null))
+      if (reply?.kind === 'transacted')
+        parts[at]?.transaction.read.forEach((key, place) => values.set(key, reply.values[place] ?? null))
     }
     return this.#transaction.read.map((key) => values.get(key) ?? null)
   }
 }
 
-const inDoubt = (id: string, coordinator: number): TransactionOutcome =>
-  ({ kind: 'unknown', id, message: `Transaction ${id} is in doubt: its coordinator, group ${coordinator}, has not told the outcome.` })
+const inDoubt = (id: string, coordinator: number): TransactionOutcome => ({
+  kind: 'unknown',
+  id,
+  message: `Transaction ${id} is in doubt: its coordinator, group ${coordinator}, has not told the outcome.`,
+})

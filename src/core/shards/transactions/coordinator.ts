@@ -29,7 +29,10 @@ export class Coordinator {
     this.#limits = limits
   }
 
-  /** Returns the id, or null if there is no room. A second copy gets an id of its own, which nobody prepares, and is aborted at its deadline. */
+  /**
+   * Returns the id, or null if there is no room. A second copy gets an id of its own, which nobody prepares, and is
+   * aborted at its deadline.
+   */
   begin(groups: readonly number[], nonce: number, floor: number, isStep: boolean): string | null {
     const next = this.#nextSerial.value
     const serial = Math.max(next, Math.min(floor, next + SERIAL_JUMP_MAX))
@@ -56,6 +59,6 @@ export class Coordinator {
 
   stageOf(id: string): Stage {
     const record = this.records.get(id)
-    return record ? record.outcome ?? 'open' : this.#ended.get(id) ?? 'forgotten'
+    return record ? (record.outcome ?? 'open') : (this.#ended.get(id) ?? 'forgotten')
   }
 }

@@ -1,4 +1,7 @@
-/** What the leader of a data group does for transactions and sagas that nobody else ends. It begins none, and a new leader starts from the replicated state. */
+/**
+ * What the leader of a data group does for transactions and sagas that nobody else ends. It begins none, and a new
+ * leader starts from the replicated state.
+ */
 import { all, currentReach, pause, run, type Procedure, type Reach } from '../procedure'
 import { carryOn } from '../sagas/carry-on'
 import { isGone, type LedgerLeader } from './leader'
@@ -65,14 +68,21 @@ class Finisher {
   #start(name: string, task: () => Procedure<unknown>): void {
     if (this.#tasks.has(name)) return
     this.#tasks.add(name)
-    run(task(), this.#reach, () => { this.#tasks.delete(name) })
+    run(task(), this.#reach, () => {
+      this.#tasks.delete(name)
+    })
   }
 
   #endOverdue(nowMs: number): void {
     const ledger = this.#leader.ledger()
     const open = ledger.coordinator.records.all().filter(([, { outcome, isStep }]) => outcome === null && !isStep)
-    this.#coordinated.see(open.map(([id]) => id), nowMs)
-    const overdue = open.filter(([id]) => this.#coordinated.ageMs(id, nowMs) >= this.#times.abortAfterMs).slice(0, ENDING_MAX)
+    this.#coordinated.see(
+      open.map(([id]) => id),
+      nowMs,
+    )
+    const overdue = open
+      .filter(([id]) => this.#coordinated.ageMs(id, nowMs) >= this.#times.abortAfterMs)
+      .slice(0, ENDING_MAX)
     for (const [id, { groups }] of overdue) this.#start(`decide ${id}`, () => this.#decide(id, groups))
   }
 
@@ -98,28 +108,44 @@ class Finisher {
     if (ids.length > 0) this.#start('forget', () => send(this.#group, { kind: 'forget', ids }, this.#times.askMs))
   }
 
-  /** A silent group is not told of aborts again: it asks later, and a forgotten id means abort. So a lost group does not fill the coordinator. */
+  /**
+   * A silent group is not told of aborts again: it asks later, and a forgotten id means abort. So a lost group does not
+   * fill the coordinator.
+   */
   *#tell(group: number, untold: readonly Resolution[]): Procedure<void> {
     const resolutions = untold.slice(0, BATCH_MAX)
     const heard = yield* send(group, { kind: 'resolve', resolutions }, this.#times.askMs)
     const isResolved = heard.kind === 'done' || (yield* isGone(group, this.#leader))
-    for (const { id } of isResolved ? resolutions : untold.filter(({ outcome }) => outcome === 'abort')) this.#told.get(id)?.add(group)
+    for (const { id } of isResolved ? resolutions : untold.filter(({ outcome }) => outcome === 'abort'))
+      this.#told.get(id)?.add(group)
     if (!isResolved) yield* pause(this.#times.againMs)
   }
 
   #askAboutDoubts(nowMs: number): void {
-    const { participant: { prepared, receipts }, isThreePhase } = this.#leader.ledger()
+    const {
+      participant: { prepared, receipts },
+      isThreePhase,
+    } = this.#leader.ledger()
     const ids = [...prepared.ids(), ...receipts.ids()]
     this.#held.see(ids, nowMs)
     const doubts = new Map<number, string[]>()
-    for (const id of ids) if (this.#held.ageMs(id, nowMs) >= this.#times.doubtAfterMs && !(isThreePhase && prepared.get(id))) push(doubts, coordinatorOf(id), id)
-    for (const [coordinator, asked] of doubts) this.#start(`ask ${coordinator}`, () => this.#askCoordinator(coordinator, asked.slice(0, BATCH_MAX)))
+    for (const id of ids)
+      if (this.#held.ageMs(id, nowMs) >= this.#times.doubtAfterMs && !(isThreePhase && prepared.get(id)))
+        push(doubts, coordinatorOf(id), id)
+    for (const [coordinator, asked] of doubts)
+      this.#start(`ask ${coordinator}`, () => this.#askCoordinator(coordinator, asked.slice(0, BATCH_MAX)))
     if (!isThreePhase) return
-    const overdue = prepared.all().filter(([id]) => this.#held.ageMs(id, nowMs) >= this.#times.abortAfterMs).slice(0, ENDING_MAX)
+    const overdue = prepared
+      .all()
+      .filter(([id]) => this.#held.ageMs(id, nowMs) >= this.#times.abortAfterMs)
+      .slice(0, ENDING_MAX)
     for (const [id, { groups }] of overdue) this.#start(`end ${id}`, () => this.#endAlone(id, groups))
   }
 
-  /** A prepared group never decides. A coordinator forgets a commit only after every group has resolved it, so what it does not know is let go. */
+  /**
+   * A prepared group never decides. A coordinator forgets a commit only after every group has resolved it, so what it
+   * does not know is let go.
+   */
   *#askCoordinator(coordinator: number, ids: readonly string[]): Procedure<void> {
     const heard = yield* send(coordinator, { kind: 'outcomes', ids }, this.#times.askMs)
     const ifSilent = heard.kind !== 'stages' && (yield* isGone(coordinator, this.#leader)) ? 'forgotten' : 'open'
@@ -133,12 +159,13 @@ class Finisher {
 
   *#endAlone(id: string, groups: readonly number[]): Procedure<void> {
     const outcome = yield* this.#poll(id, groups)
-    if (outcome !== null) yield* send(this.#group, { kind: 'resolve', resolutions: [{ id, outcome }] }, this.#times.askMs)
+    if (outcome !== null)
+      yield* send(this.#group, { kind: 'resolve', resolutions: [{ id, outcome }] }, this.#times.askMs)
   }
 
   /**
-   * The termination protocol of three-phase commit (Skeen 1981). Silent groups count as dead: this is why it never blocks, and why the two sides of a
-   * partition can differ. Returns null if this group itself does not answer.
+   * The termination protocol of three-phase commit (Skeen 1981). Silent groups count as dead: this is why it never
+   * blocks, and why the two sides of a partition can differ. Returns null if this group itself does not answer.
    */
   *#poll(id: string, groups: readonly number[]): Procedure<Outcome | null> {
     const asked = [...new Set([this.#group, ...groups])]
@@ -147,7 +174,13 @@ class Finisher {
     if (stages.includes('commit')) return 'commit'
     if (stages.includes('abort') || !stages.includes('pre-committed')) return 'abort'
     // Every living group pre-commits first. Otherwise they would abort if this group crashed right after its commit.
-    return (yield* this.#stagesAfter('pass-on', id, asked.filter((_, at) => stages[at] === 'open'))).includes('abort') ? 'abort' : 'commit'
+    return (yield* this.#stagesAfter(
+      'pass-on',
+      id,
+      asked.filter((_, at) => stages[at] === 'open'),
+    )).includes('abort')
+      ? 'abort'
+      : 'commit'
   }
 
   *#stagesAfter(kind: 'seal' | 'pass-on', id: string, groups: readonly number[]): Procedure<readonly (Stage | null)[]> {

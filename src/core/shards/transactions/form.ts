@@ -1,4 +1,6 @@
-/** Binary forms that are put together from smaller ones, so that writing and reading cannot differ. Reading is total. */
+/**
+ * Binary forms that are put together from smaller ones, so that writing and reading cannot differ. Reading is total.
+ */
 import { ByteWriter, readWhole, type ByteReader } from '../../base'
 import { readKey, readTransaction, writeTransaction, type Transaction } from '../../statemachine'
 
@@ -9,8 +11,14 @@ export interface Form<Value> {
 
 type Forms<Value> = { readonly [Name in keyof Value]-?: Form<Value[Name]> }
 
-export const NUMBER: Form<number> = { write: (writer, value) => writer.varint(value), read: (reader) => reader.varint() }
-export const FLAG: Form<boolean> = { write: (writer, value) => writer.byte(value ? 1 : 0), read: (reader) => reader.flag() }
+export const NUMBER: Form<number> = {
+  write: (writer, value) => writer.varint(value),
+  read: (reader) => reader.varint(),
+}
+export const FLAG: Form<boolean> = {
+  write: (writer, value) => writer.byte(value ? 1 : 0),
+  read: (reader) => reader.flag(),
+}
 export const TEXT: Form<string> = { write: (writer, value) => writer.text(value), read: (reader) => reader.text() }
 export const KEY: Form<string> = { write: TEXT.write, read: readKey }
 export const TRANSACTION: Form<Transaction> = { write: writeTransaction, read: readTransaction }
@@ -24,10 +32,14 @@ export const checked = <Value>(form: Form<Value>, isSound: (value: Value) => boo
   },
 })
 
-export const listOf = <Item>(item: Form<Item>, lengthMax: number): Form<readonly Item[]> => checked<readonly Item[]>({
-  write: (writer, items) => writer.list(items, (each) => item.write(writer, each)),
-  read: (reader) => reader.list(item.read),
-}, ({ length }) => length <= lengthMax)
+export const listOf = <Item>(item: Form<Item>, lengthMax: number): Form<readonly Item[]> =>
+  checked<readonly Item[]>(
+    {
+      write: (writer, items) => writer.list(items, (each) => item.write(writer, each)),
+      read: (reader) => reader.list(item.read),
+    },
+    ({ length }) => length <= lengthMax,
+  )
 
 export const orNull = <Value>(form: Form<Value>): Form<Value | null> => ({
   write: (writer, value) => (value === null ? writer.byte(0) : form.write(writer.byte(1), value)),
@@ -51,7 +63,9 @@ export const oneOf = <const Word>(first: Word, ...rest: readonly Word[]): Form<W
 export function fields<Value>(forms: Forms<Value>): Form<Value> {
   const names = Object.keys(forms) as (keyof Value)[]
   return {
-    write: (writer, value) => { for (const name of names) forms[name].write(writer, value[name]) },
+    write: (writer, value) => {
+      for (const name of names) forms[name].write(writer, value[name])
+    },
     read: (reader) => {
       const value = {} as Value
       for (const name of names) value[name] = forms[name].read(reader)
@@ -61,9 +75,11 @@ export function fields<Value>(forms: Forms<Value>): Form<Value> {
 }
 
 /** The order of the kinds is the format. */
-export function kinds<Value extends { readonly kind: string }>(forms: { readonly [Each in Value as Each['kind']]: Forms<Omit<Each, 'kind'>> }): Form<Value> {
+export function kinds<Value extends { readonly kind: string }>(forms: {
+  readonly [Each in Value as Each['kind']]: Forms<Omit<Each, 'kind'>>
+}): Form<Value> {
   const byKind = new Map(Object.entries(forms).map(([kind, each]) => [kind, fields<object>(each as object)]))
-  const KIND = oneOf(...[...byKind.keys()] as [string, ...string[]])
+  const KIND = oneOf(...([...byKind.keys()] as [string, ...string[]]))
   return {
     write: (writer, value) => {
       KIND.write(writer, value.kind)
@@ -82,4 +98,5 @@ export function encode<Value>(form: Form<Value>, value: Value, writer = new Byte
 }
 
 /** Null if the bytes are not of this form. The value keeps no view of `bytes`. */
-export const decode = <Value>(form: Form<Value>, bytes: Uint8Array): Value | null => readWhole(new Uint8Array(bytes), form.read)
+export const decode = <Value>(form: Form<Value>, bytes: Uint8Array): Value | null =>
+  readWhole(new Uint8Array(bytes), form.read)

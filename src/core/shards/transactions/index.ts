@@ -6,7 +6,15 @@ export { COMMIT_TIMES, LEDGER_LIMITS, type CommitTimes, type LedgerLimits } from
 export { parseTransaction, REQUEST_CHARACTERS_MAX } from './parse'
 export type { LedgerHost } from './participant'
 export {
-  coordinatorOf, decodeLedgerReply, decodeLedgerRequest, encodeLedgerRequest, isLedgerRequest, type LedgerReply, type LedgerRequest, type PreparedKeys, type SagaSummary,
+  coordinatorOf,
+  decodeLedgerReply,
+  decodeLedgerRequest,
+  encodeLedgerRequest,
+  isLedgerRequest,
+  type LedgerReply,
+  type LedgerRequest,
+  type PreparedKeys,
+  type SagaSummary,
 } from './requests'
 export { Resolves } from './resolves'
 export type { Routes } from './routes'

@@ -1,4 +1,7 @@
-/** JSON whose values know their line, so that an error can name it. `JSON.parse` gives neither lines nor the same message on every platform. */
+/**
+ * JSON whose values know their line, so that an error can name it. `JSON.parse` gives neither lines nor the same
+ * message on every platform.
+ */
 import { fail, ok, type Failure, type Result } from '../../base'
 
 export type Json = { readonly line: number } & (
@@ -25,7 +28,10 @@ export class BadLine extends Error {
 
 /** Returns the start of the text in quotes, with control characters escaped. */
 export const quoted = (text: string): string =>
-  JSON.stringify(text.length > QUOTED_CHARACTERS_MAX ? `${text.slice(0, QUOTED_CHARACTERS_MAX)}…` : text).replace(/[\u007f-\u009f]/g, '?')
+  JSON.stringify(text.length > QUOTED_CHARACTERS_MAX ? `${text.slice(0, QUOTED_CHARACTERS_MAX)}…` : text).replace(
+    /[\u007f-\u009f]/g,
+    '?',
+  )
 
 class Scanner {
   readonly #text: string
@@ -66,7 +72,11 @@ class Scanner {
 
   #expected(what: string): BadLine {
     const next = this.#text[this.#at]
-    return new BadLine(this.#line, `expected ${what}, but ${next === undefined ? 'the text ends' : `found ${quoted(next)}`}.`, JSON_HINT)
+    return new BadLine(
+      this.#line,
+      `expected ${what}, but ${next === undefined ? 'the text ends' : `found ${quoted(next)}`}.`,
+      JSON_HINT,
+    )
   }
 
   #value(depth: number): Json {
@@ -99,7 +109,8 @@ class Scanner {
   #name(fields: ReadonlyMap<string, Json>): string {
     if (this.#peek() !== '"') throw this.#expected('a name in double quotes')
     const name = this.#string()
-    if (fields.has(name)) throw new BadLine(this.#line, `expected each name once, but found ${quoted(name)} again.`, JSON_HINT)
+    if (fields.has(name))
+      throw new BadLine(this.#line, `expected each name once, but found ${quoted(name)} again.`, JSON_HINT)
     if (!this.#takes(':')) throw this.#expected('":"')
     return name
   }

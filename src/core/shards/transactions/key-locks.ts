@@ -1,12 +1,19 @@
-/** The locks of prepared transactions: exclusive for what they write, shared for what they read or expect. They follow from the prepared records. */
+/**
+ * The locks of prepared transactions: exclusive for what they write, shared for what they read or expect. They follow
+ * from the prepared records.
+ */
 import type { Operation, Query, Transaction } from '../../statemachine'
 
 /** A counter and a key of one name are different things. */
 const PAIR = 'p'
 const COUNTER = 'c'
 
-const writtenBy = ({ write }: Transaction): string[] => write.map(({ kind, key }) => (kind === 'add' ? COUNTER : PAIR) + key)
-const readBy = ({ expect, read }: Transaction): string[] => [...expect.map(({ key }) => PAIR + key), ...read.map((key) => PAIR + key)]
+const writtenBy = ({ write }: Transaction): string[] =>
+  write.map(({ kind, key }) => (kind === 'add' ? COUNTER : PAIR) + key)
+const readBy = ({ expect, read }: Transaction): string[] => [
+  ...expect.map(({ key }) => PAIR + key),
+  ...read.map((key) => PAIR + key),
+]
 
 export class KeyLocks {
   readonly #writers = new Map<string, string>()
@@ -38,21 +45,28 @@ export class KeyLocks {
 
   /** Returns the id of a transaction that is in the way, or null. */
   holderOfTransaction(transaction: Transaction): string | null {
-    const holders = [...writtenBy(transaction).map((name) => this.#blocksWrite(name)), ...readBy(transaction).map((name) => this.#blocksRead(name))]
+    const holders = [
+      ...writtenBy(transaction).map((name) => this.#blocksWrite(name)),
+      ...readBy(transaction).map((name) => this.#blocksRead(name)),
+    ]
     return holders.find((id) => id !== null) ?? null
   }
 
   holderOfOperation(operation: Operation): string | null {
     if (this.#writers.size === 0 && this.#readers.size === 0) return null
     switch (operation.kind) {
-      case 'transact': return this.holderOfTransaction(operation.transaction)
-      case 'add': return this.#blocksWrite(COUNTER + operation.key)
+      case 'transact':
+        return this.holderOfTransaction(operation.transaction)
+      case 'add':
+        return this.#blocksWrite(COUNTER + operation.key)
       case 'put':
       case 'append':
       case 'delete':
       case 'replace':
-      case 'compare-and-swap': return this.#blocksWrite(PAIR + operation.key)
-      default: return null
+      case 'compare-and-swap':
+        return this.#blocksWrite(PAIR + operation.key)
+      default:
+        return null
     }
   }
 
@@ -62,9 +76,13 @@ export class KeyLocks {
   }
 
   /** Returns an awaited transaction that will write a key of the range, or null. */
-  holderOfRange({ prefix, from, to }: Pick<Extract<Query, { kind: 'scan' }>, 'prefix' | 'from' | 'to'>, isAwaited: (id: string) => boolean): string | null {
+  holderOfRange(
+    { prefix, from, to }: Pick<Extract<Query, { kind: 'scan' }>, 'prefix' | 'from' | 'to'>,
+    isAwaited: (id: string) => boolean,
+  ): string | null {
     for (const [name, id] of this.#writers) {
-      if (name.startsWith(PAIR + prefix) && name >= PAIR + from && (to === null || name < PAIR + to) && isAwaited(id)) return id
+      if (name.startsWith(PAIR + prefix) && name >= PAIR + from && (to === null || name < PAIR + to) && isAwaited(id))
+        return id
     }
     return null
   }

@@ -18,7 +18,10 @@ export interface LedgerLeader {
 export function* isGone(group: number, leader: LedgerLeader): Procedure<boolean> {
   const known = leader.table()
   if (group < known.nextGroupId) return groupOf(known, group) === undefined
-  const answer = yield* ask({ group: CONFIGURATION_GROUP, kind: 'read', payload: TABLE_QUERY }, leader.watch.times.askMs)
+  const answer = yield* ask(
+    { group: CONFIGURATION_GROUP, kind: 'read', payload: TABLE_QUERY },
+    leader.watch.times.askMs,
+  )
   const table = answer.kind === 'answered' ? decodeTable(answer.reply) : null
   return table !== null && groupOf(table, group) === undefined
 }

@@ -22,13 +22,19 @@ export type LedgerLimits = Readonly<typeof LEDGER_LIMITS>
 
 /** Each is measured by the steady clock of one process. */
 export const COMMIT_TIMES = {
-  /** The deadline of a transaction, from when the coordinator's leader first saw it. A participant's failover fits into it. */
+  /**
+   * The deadline of a transaction, from when the coordinator's leader first saw it. A participant's failover fits into
+   * it.
+   */
   abortAfterMs: 4_000,
   /** A transaction that has been prepared for this long is in doubt: it is shown, and its coordinator is asked. */
   doubtAfterMs: 1_000,
   /** How often a leader with work looks for new sagas. */
   roundMs: 50,
-  /** In one of this many rounds the leader goes through all transactions. It passes outcomes on and forgets them, in one log entry for each group. */
+  /**
+   * In one of this many rounds the leader goes through all transactions. It passes outcomes on and forgets them, in one
+   * log entry for each group.
+   */
   roundsPerSweep: 5,
   /** How long one question waits for its answer. */
   askMs: 2_000,

@@ -31,8 +31,13 @@ export interface Prepared {
 const vote = (reply: Reply): LedgerReply => ({ kind: 'vote', reply })
 
 export class Participant {
-  readonly prepared = new Records(fields<Prepared>({ groups: GROUPS, part: TRANSACTION, isPreCommitted: FLAG, isSealed: FLAG }))
-  /** The final answers to attempts of saga steps. They stay here when their slot moves, until the coordinator has logged them. */
+  readonly prepared = new Records(
+    fields<Prepared>({ groups: GROUPS, part: TRANSACTION, isPreCommitted: FLAG, isSealed: FLAG }),
+  )
+  /**
+   * The final answers to attempts of saga steps. They stay here when their slot moves, until the coordinator has logged
+   * them.
+   */
   readonly receipts = new Records(REPLY)
   readonly #resolved = new Records(OUTCOME)
   /** By coordinator: every commit that `#resolved` has dropped has a lower serial, so lower serials are refused. */
@@ -54,7 +59,8 @@ export class Participant {
     const keys = keysOf(part)
     const reply = this.#host.refusal(keys) ?? this.#locked(part) ?? this.#host.rehearse(part)
     if (reply.kind !== 'transacted') return vote(reply)
-    const isFull = this.prepared.size >= this.#limits.preparedMax || this.prepared.bytes >= this.#limits.preparedBytesMax
+    const isFull =
+      this.prepared.size >= this.#limits.preparedMax || this.prepared.bytes >= this.#limits.preparedBytesMax
     if (isFull || keys.some((key) => this.#host.isClosing(slotOf(key)))) return { kind: 'busy' }
     this.prepared.set(id, { groups, part, isPreCommitted: false, isSealed: false })
     this.locks.lock(id, part)
@@ -96,13 +102,19 @@ export class Participant {
     return this.#resolved.get(id) ?? 'forgotten'
   }
 
-  /** Carries out an attempt of a saga's step at most once. An answer that is not kept leaves the attempt open, and it is sent again. */
+  /**
+   * Carries out an attempt of a saga's step at most once. An answer that is not kept leaves the attempt open, and it is
+   * sent again.
+   */
   step(attempt: string, transaction: Transaction, isUndo: boolean): LedgerReply {
     const receipt = this.receipts.get(attempt)
     if (receipt) return vote(receipt)
     if (this.#isOver(attempt)) return this.#tooLate(attempt)
     if (this.receipts.size >= this.#limits.receiptsMax) return { kind: 'busy' }
-    const reply = this.#host.refusal(keysOf(transaction)) ?? this.#locked(transaction) ?? this.#host.transact({ ...transaction, read: [] })
+    const reply =
+      this.#host.refusal(keysOf(transaction)) ??
+      this.#locked(transaction) ??
+      this.#host.transact({ ...transaction, read: [] })
     const isFinal = reply.kind !== 'locked' && !(isUndo && reply.kind === 'unmet')
     if (isFinal) this.receipts.set(attempt, reply)
     return vote(reply)
@@ -130,7 +142,10 @@ export class Participant {
     for (const [dropped, was] of this.#resolved.trim(this.#limits.outcomesMax)) {
       // A late prepare of an aborted transaction cannot commit: the leader asks the coordinator, and lets go.
       if (was === 'abort') continue
-      const [coordinator, floor] = [String(coordinatorOf(dropped)), Math.max(this.#floorOf(dropped), serialOf(dropped) + 1)]
+      const [coordinator, floor] = [
+        String(coordinatorOf(dropped)),
+        Math.max(this.#floorOf(dropped), serialOf(dropped) + 1),
+      ]
       this.#floors.delete(coordinator)
       this.#floors.set(coordinator, floor)
       this.#floors.trim(this.#limits.floorsMax)

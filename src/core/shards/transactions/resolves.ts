@@ -1,6 +1,7 @@
 /**
- * The outcomes that a client has yet to tell the groups. They only shorten the locks: the coordinator's leader sends them too. An outcome leaves with the
- * client's next request to its group if that follows at once, so that both share one flush of the group's log.
+ * The outcomes that a client has yet to tell the groups. They only shorten the locks: the coordinator's leader sends
+ * them too. An outcome leaves with the client's next request to its group if that follows at once, so that both share
+ * one flush of the group's log.
  */
 import { run, type Procedure, type Reach } from '../procedure'
 import type { CommitTimes } from './limits'
@@ -23,9 +24,12 @@ export class Resolves {
     this.#untold.set(group, untold)
     if (untold.push(resolution) === BATCH_MAX) this.send(group)
     if (untold.length > 1) return
-    const sendIfUntold = (): void => { if (this.#untold.get(group) === untold) this.send(group) }
+    const sendIfUntold = (): void => {
+      if (this.#untold.get(group) === untold) this.send(group)
+    }
     this.#reach.after(0, () => {
-      if ([...this.#beginning].some((groups) => groups.includes(group))) this.#reach.after(this.#times.resolveHoldMs, sendIfUntold)
+      if ([...this.#beginning].some((groups) => groups.includes(group)))
+        this.#reach.after(this.#times.resolveHoldMs, sendIfUntold)
       else sendIfUntold()
     })
   }
@@ -39,7 +43,7 @@ export class Resolves {
   }
 
   /** Keeps the outcomes for these groups until `begin` has ended and the prepares leave. */
-  * holdDuring<Value>(groups: readonly number[], begin: Procedure<Value>): Procedure<Value> {
+  *holdDuring<Value>(groups: readonly number[], begin: Procedure<Value>): Procedure<Value> {
     this.#beginning.add(groups)
     const value = yield* begin
     this.#beginning.delete(groups)

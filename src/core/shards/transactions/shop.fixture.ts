@@ -15,7 +15,11 @@ import type { Routes } from './routes'
 import { TransactionWatch } from './watch'
 
 export const put = (key: string, value: string): TransactionWrite => ({ kind: 'put', key, value: utf8Encode(value) })
-export const append = (key: string, value: string): TransactionWrite => ({ kind: 'append', key, value: utf8Encode(value) })
+export const append = (key: string, value: string): TransactionWrite => ({
+  kind: 'append',
+  key,
+  value: utf8Encode(value),
+})
 export const holds = (key: string, value: string): Transaction['expect'][number] => ({ key, value: utf8Encode(value) })
 export const transaction = (parts: Partial<Transaction>): Transaction => ({ expect: [], read: [], write: [], ...parts })
 export const stepOf = ({ payload }: Ask): string => decodeLedgerRequest(payload)?.kind ?? 'other'
@@ -37,7 +41,8 @@ export class Shop extends MemoryCluster {
 
   /** Returns the `at`th key that the group owns at first. */
   key(group: number, at = 0): string {
-    for (let number = 0, left = at; ; number++) if (ownerOf(this.first, slotOf(`k${number}`)) === group && left-- === 0) return `k${number}`
+    for (let number = 0, left = at; ; number++)
+      if (ownerOf(this.first, slotOf(`k${number}`)) === group && left-- === 0) return `k${number}`
   }
 
   /** Returns what the key holds, or else the kind of the reply. */
@@ -57,12 +62,17 @@ export class Shop extends MemoryCluster {
       table: () => this.first,
       groupOf: (key) => hints.get(slotOf(key)) ?? ownerOf(this.first, slotOf(key)),
       moved: (key, reply) => this.#soon(() => learn(key, reply?.group)),
-      operate: (operation, group) => this.#soon(() => ({ kind: 'answered', reply: this.operate(group, operation) } as const)),
+      operate: (operation, group) =>
+        this.#soon(() => ({ kind: 'answered', reply: this.operate(group, operation) }) as const),
     }
   }
 
   #soon<Value>(find: () => Value): Procedure<Value> {
-    return waitFor((reach, resume) => { reach.after(1, () => { resume(find()) }) })
+    return waitFor((reach, resume) => {
+      reach.after(1, () => {
+        resume(find())
+      })
+    })
   }
 
   transacting(parts: Partial<Transaction>, withinMs = 10_000): Procedure<TransactionOutcome> {
@@ -87,7 +97,11 @@ export class Shop extends MemoryCluster {
     if (group === 0 || this.down.has(group) || this.#leaders.has(group) || !this.shard(group).ledger.hasWork) return
     const leader = { ledger: () => this.shard(group).ledger, watch: this.#watch(group), table: () => this.table }
     this.#leaders.set(group, leader)
-    run(finishWork(leader), reachWhile(this.reach, () => this.#leaders.get(group) === leader), () => this.#leaders.delete(group))
+    run(
+      finishWork(leader),
+      reachWhile(this.reach, () => this.#leaders.get(group) === leader),
+      () => this.#leaders.delete(group),
+    )
   }
 
   /** The group loses its majority. */

@@ -11,7 +11,11 @@ export interface Unfinished {
 }
 
 /** Null if the group does not answer. `look` is answered without a majority too. `withinMs` counts for each page. */
-export function* listUnfinished(group: number, withinMs: number, how: 'look' | 'read' = 'look'): Procedure<Unfinished | null> {
+export function* listUnfinished(
+  group: number,
+  withinMs: number,
+  how: 'look' | 'read' = 'look',
+): Procedure<Unfinished | null> {
   const found = { prepared: new Array<PreparedKeys>(), sagas: new Array<SagaSummary>() }
   for (let pages = 0, from = ''; pages < PAGES_MAX; pages++) {
     const page = yield* send(group, { kind: 'unfinished', from }, withinMs, how)

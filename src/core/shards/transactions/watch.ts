@@ -39,7 +39,9 @@ function stepStateOf({ done, failure }: SagaSummary, at: number): SagaStepBrief[
 export type SagaProgress = Omit<SagaBrief, 'waitsFor' | 'forMs'>
 
 export const describeSaga = (saga: SagaSummary, groupOfSlot: (slot: number) => number): SagaProgress => ({
-  id: saga.id, state: sagaStateOf(saga), failure: saga.failure?.why ?? null,
+  id: saga.id,
+  state: sagaStateOf(saga),
+  failure: saga.failure?.why ?? null,
   steps: saga.steps.map(({ slot, keys }, at) => ({ keys, group: groupOfSlot(slot), state: stepStateOf(saga, at) })),
 })
 
@@ -68,27 +70,59 @@ export class TransactionWatch {
     this.#inDoubt = prepared.filter((id) => this.#prepared.ageMs(id, nowMs) >= this.times.doubtAfterMs)
     const ran = this.#sagas.see(sagas.running.ids(), nowMs)
     for (const id of ran.keys()) this.waits.delete(id)
-    if (ran.size > 0) this.#ranMs = new Map([...this.#ranMs, ...ran].filter(([id]) => sagas.finished.get(id) !== undefined))
+    if (ran.size > 0)
+      this.#ranMs = new Map([...this.#ranMs, ...ran].filter(([id]) => sagas.finished.get(id) !== undefined))
   }
 
-  observe(ledger: Ledger, nowMs: number, groupOfSlot: (slot: number) => number): Pick<ShardObservation, 'prepared' | 'preparedCount' | 'lastWaitedMs' | 'sagas' | 'sagasLeftOut'> {
+  observe(
+    ledger: Ledger,
+    nowMs: number,
+    groupOfSlot: (slot: number) => number,
+  ): Pick<ShardObservation, 'prepared' | 'preparedCount' | 'lastWaitedMs' | 'sagas' | 'sagasLeftOut'> {
     this.note(ledger, nowMs)
     const { countMax } = TRANSACTIONS_TOLD
     const oldest = new Set(this.#inDoubt.slice(0, countMax))
-    const prepared = ledger.participant.prepared.all().filter(([id]) => oldest.has(id)).map(([id, held]) => {
-      const { keys, ...rest } = preparedKeysOf(id, held)
-      return { ...rest, keys: toldKeys(keys), keyCount: keys.length, forMs: Math.round(this.#prepared.ageMs(id, nowMs)) }
-    })
-    const running = ledger.sagas.running.all().slice(0, countMax).map(([id, each]) => ({
-      ...describeSaga(summaryOf(id, each), groupOfSlot), waitsFor: this.waits.get(id) ?? null, forMs: Math.round(this.#sagas.ageMs(id, nowMs)),
-    }))
-    const finished = ledger.sagas.finished.all().slice(-FINISHED_SAGAS_TOLD).reverse().map(([id, { summary }]) => ({
-      ...describeSaga(summary, groupOfSlot), waitsFor: null, forMs: Math.round(this.#ranMs.get(id) ?? 0),
-    }))
+    const prepared = ledger.participant.prepared
+      .all()
+      .filter(([id]) => oldest.has(id))
+      .map(([id, held]) => {
+        const { keys, ...rest } = preparedKeysOf(id, held)
+        return {
+          ...rest,
+          keys: toldKeys(keys),
+          keyCount: keys.length,
+          forMs: Math.round(this.#prepared.ageMs(id, nowMs)),
+        }
+      })
+    const running = ledger.sagas.running
+      .all()
+      .slice(0, countMax)
+      .map(([id, each]) => ({
+        ...describeSaga(summaryOf(id, each), groupOfSlot),
+        waitsFor: this.waits.get(id) ?? null,
+        forMs: Math.round(this.#sagas.ageMs(id, nowMs)),
+      }))
+    const finished = ledger.sagas.finished
+      .all()
+      .slice(-FINISHED_SAGAS_TOLD)
+      .reverse()
+      .map(([id, { summary }]) => ({
+        ...describeSaga(summary, groupOfSlot),
+        waitsFor: null,
+        forMs: Math.round(this.#ranMs.get(id) ?? 0),
+      }))
     const lastWaitedMs = this.#lastWaitedMs === null ? null : Math.round(this.#lastWaitedMs)
     const told = toldOf(prepared, running, finished)
     const runningTold = Math.min(told.sagas.length, running.length)
-    const sagasLeftOut = { unfinished: ledger.sagas.running.size - runningTold, finished: finished.length - (told.sagas.length - runningTold) }
-    return { ...told, preparedCount: this.#inDoubt.length, lastWaitedMs, ...(sagasLeftOut.unfinished + sagasLeftOut.finished > 0 && { sagasLeftOut }) }
+    const sagasLeftOut = {
+      unfinished: ledger.sagas.running.size - runningTold,
+      finished: finished.length - (told.sagas.length - runningTold),
+    }
+    return {
+      ...told,
+      preparedCount: this.#inDoubt.length,
+      lastWaitedMs,
+      ...(sagasLeftOut.unfinished + sagasLeftOut.finished > 0 && { sagasLeftOut }),
+    }
   }
 }

@@ -18,19 +18,33 @@ interface Given {
 }
 
 export const publicIncident = (incident: Incident, nameOf: Records['nameOf']) => ({
-  ...incident, cluster: nameOf(incident.clusterId), what: incident.what.map(inWords).join(' '), likelyCause: wordsOfKey(incident.likelyCause), advice: wordsOfKey(incident.advice),
+  ...incident,
+  cluster: nameOf(incident.clusterId),
+  what: incident.what.map(inWords).join(' '),
+  likelyCause: wordsOfKey(incident.likelyCause),
+  advice: wordsOfKey(incident.advice),
   parts: incident.parts.map((part) => ({ ...part, sentence: inWords(part.sentence) })),
-  lostWrites: incident.lostWrites ?? [], dependents: (incident.dependents ?? []).map((each) => ({ lostWrites: [], ...each, cluster: nameOf(each.clusterId) })),
+  lostWrites: incident.lostWrites ?? [],
+  dependents: (incident.dependents ?? []).map((each) => ({ lostWrites: [], ...each, cluster: nameOf(each.clusterId) })),
 })
 
 function inFull(incident: ReturnType<typeof publicIncident>, nameOf: Records['nameOf']): string {
   const { what, cluster, dependents, sinceMs, untilMs, likelyCause, advice, parts } = incident
   const facts = [
-    ['Cluster', [cluster, ...dependents.map((each) => each.cluster)].join(', ')], ['Began', localTime(sinceMs)],
-    ['Ended', untilMs === null ? 'not yet' : `${localTime(untilMs)} (${durationInWords(untilMs - sinceMs)})`], ['Likely cause', likelyCause], ['What to do', advice],
+    ['Cluster', [cluster, ...dependents.map((each) => each.cluster)].join(', ')],
+    ['Began', localTime(sinceMs)],
+    ['Ended', untilMs === null ? 'not yet' : `${localTime(untilMs)} (${durationInWords(untilMs - sinceMs)})`],
+    ['Likely cause', likelyCause],
+    ['What to do', advice],
   ]
-  const course = parts.map(({ atMs, clusterId, sentence }) => [localTime(atMs), `${clusterId === undefined ? '' : `${nameOf(clusterId) ?? ''}: `}${sentence}`])
-  return [oneLine(what), ...[facts, course].filter((rows) => rows.length > 0).map((rows) => columns(rows.map((row) => row.map(oneLine))))].join('\n\n')
+  const course = parts.map(({ atMs, clusterId, sentence }) => [
+    localTime(atMs),
+    `${clusterId === undefined ? '' : `${nameOf(clusterId) ?? ''}: `}${sentence}`,
+  ])
+  return [
+    oneLine(what),
+    ...[facts, course].filter((rows) => rows.length > 0).map((rows) => columns(rows.map((row) => row.map(oneLine)))),
+  ].join('\n\n')
 }
 
 async function show(incidentId: string, { html, lang }: Given, { client, nameOf }: Records): Promise<Result<Outcome>> {
@@ -41,18 +55,32 @@ async function show(incidentId: string, { html, lang }: Given, { client, nameOf 
   const report = await client.call('incidents.report', { incidentId, language: lang })
   if (!report.ok) return report
   const file = path.resolve(html)
-  const code = await writeFile(file, report.value.html).then(() => null, (error: unknown) => (error as NodeJS.ErrnoException).code ?? 'unknown')
-  if (code !== null) return fail('write-failed', `${file} could not be written (${code}).`, 'Check that its folder exists and may be written to.')
+  const code = await writeFile(file, report.value.html).then(
+    () => null,
+    (error: unknown) => (error as NodeJS.ErrnoException).code ?? 'unknown',
+  )
+  if (code !== null)
+    return fail(
+      'write-failed',
+      `${file} could not be written (${code}).`,
+      'Check that its folder exists and may be written to.',
+    )
   return said(`The report is in ${file}.`, { incident, file })
 }
 
-export const showCommand = (dataDirectory: string, finish: Finish): Command => recordsCommand('show', 'one incident in full, or as a report to hand over', dataDirectory)
-  .argument('<id>', 'as `quorate incidents` lists it')
-  .option('--html <file>', 'write one self-contained file with summary, timeline, topology and charts')
-  .addOption(new Option('--lang <language>', 'of that file').choices(REPORT_LANGUAGES).default('en'))
-  .action(async (id: string, given: Given, own: Command) => finish(await onRecords(own, undefined, (records) => show(id, given, records))))
-  .addHelpText('after', `
+export const showCommand = (dataDirectory: string, finish: Finish): Command =>
+  recordsCommand('show', 'one incident in full, or as a report to hand over', dataDirectory)
+    .argument('<id>', 'as `quorate incidents` lists it')
+    .option('--html <file>', 'write one self-contained file with summary, timeline, topology and charts')
+    .addOption(new Option('--lang <language>', 'of that file').choices(REPORT_LANGUAGES).default('en'))
+    .action(async (id: string, given: Given, own: Command) =>
+      finish(await onRecords(own, undefined, (records) => show(id, given, records))),
+    )
+    .addHelpText(
+      'after',
+      `
 Examples:
   $ quorate incidents show ID
   $ quorate incidents show ID --html failover.html
-${EXIT_CODES_HELP}`)
+${EXIT_CODES_HELP}`,
+    )

@@ -1,8 +1,18 @@
 /** Drives a check in slices, within a time, and until it is told to stop. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import {
-  checkConsistency, CONSISTENCY_CHECKS, linearizabilityCheck, listAppendCheck, sequentialCheck,
-  type ConsistencyReport, type History, type Isolation, type LinearizabilityReport, type ModelName, type Transaction, type TransactionReport,
+  checkConsistency,
+  CONSISTENCY_CHECKS,
+  linearizabilityCheck,
+  listAppendCheck,
+  sequentialCheck,
+  type ConsistencyReport,
+  type History,
+  type Isolation,
+  type LinearizabilityReport,
+  type ModelName,
+  type Transaction,
+  type TransactionReport,
 } from '../../../core/checker'
 
 export interface Limits {
@@ -53,7 +63,11 @@ class Watch {
   }
 
   isOver(): boolean {
-    this.stopped ??= this.#limits.interrupted.aborted ? 'interrupted' : this.#limits.nowMs() > this.#deadlineMs ? 'budget' : null
+    this.stopped ??= this.#limits.interrupted.aborted
+      ? 'interrupted'
+      : this.#limits.nowMs() > this.#deadlineMs
+        ? 'budget'
+        : null
     return this.stopped !== null
   }
 
@@ -75,7 +89,11 @@ class Watch {
   }
 }
 
-export async function judgeLinearizability(history: History, model: ModelName, limits: Limits): Promise<Judged<LinearizabilityReport>> {
+export async function judgeLinearizability(
+  history: History,
+  model: ModelName,
+  limits: Limits,
+): Promise<Judged<LinearizabilityReport>> {
   const watch = new Watch(limits)
   const checking = linearizabilityCheck(history, model, { budget: Infinity, isCancelled: () => watch.isOver() })
   let isExplaining = false
@@ -86,34 +104,60 @@ export async function judgeLinearizability(history: History, model: ModelName, l
       isExplaining = true
       watch.explain()
     }
-    await watch.breathe(() => (isExplaining ? 'not linearizable; looking for the smallest failing part'
-      : `${counted(partitionsDone)} of ${counted(partitions)} keys decided, ${counted(steps)} steps`))
+    await watch.breathe(() =>
+      isExplaining
+        ? 'not linearizable; looking for the smallest failing part'
+        : `${counted(partitionsDone)} of ${counted(partitions)} keys decided, ${counted(steps)} steps`,
+    )
   }
   const { value: report } = turn
-  return { report, stopped: watch.stopped, milliseconds: watch.elapsedMs,
-    weaker: report.verdict === 'not-linearizable' ? weakerThanLinearizable(history, model) : [] }
+  return {
+    report,
+    stopped: watch.stopped,
+    milliseconds: watch.elapsedMs,
+    weaker: report.verdict === 'not-linearizable' ? weakerThanLinearizable(history, model) : [],
+  }
 }
 
 /** Longer histories are not searched for a sequential order. */
 const SEQUENTIAL_OPERATIONS_MAX = 2_000
 const SEQUENTIAL_STEPS = 500_000
 
-/** What still holds of a register or of keys that are not linearizable. Empty for other models. Scripts rely on this list as it is. */
+/**
+ * What still holds of a register or of keys that are not linearizable. Empty for other models. Scripts rely on this
+ * list as it is.
+ */
 export function weakerThanLinearizable(history: History, model: ModelName): readonly ConsistencyReport[] {
   if (model !== 'register' && model !== 'kv') return []
-  return CONSISTENCY_CHECKS.filter((check) => check !== 'causal-convergence' && (check !== 'sequential' || history.operations.length <= SEQUENTIAL_OPERATIONS_MAX))
-    .map((check) => checkConsistency(history, model, check, SEQUENTIAL_STEPS))
+  return CONSISTENCY_CHECKS.filter(
+    (check) =>
+      check !== 'causal-convergence' &&
+      (check !== 'sequential' || history.operations.length <= SEQUENTIAL_OPERATIONS_MAX),
+  ).map((check) => checkConsistency(history, model, check, SEQUENTIAL_STEPS))
 }
 
-export async function judgeTransactions(transactions: readonly Transaction[], limits: Limits, isolation: Isolation = 'strict-serializable'): Promise<Judged<TransactionReport>> {
+export async function judgeTransactions(
+  transactions: readonly Transaction[],
+  limits: Limits,
+  isolation: Isolation = 'strict-serializable',
+): Promise<Judged<TransactionReport>> {
   const watch = new Watch(limits)
   const checking = listAppendCheck(transactions, isolation)
   let turn = checking.next()
   for (; turn.done !== true && !watch.isOver(); turn = checking.next()) await watch.breathe(() => 'looking for cycles')
   if (turn.done === true) return { report: turn.value, stopped: null, milliseconds: watch.elapsedMs, weaker: [] }
-  const count = (outcome: string): number => transactions.filter(({ operation }) => operation.outcome === outcome).length
-  const report: TransactionReport = { verdict: 'inconclusive', model: 'list-append', isolation, operations: transactions.length, unknown: count('unknown'),
-    failed: count('fail'), anomalies: [], reason: null }
+  const count = (outcome: string): number =>
+    transactions.filter(({ operation }) => operation.outcome === outcome).length
+  const report: TransactionReport = {
+    verdict: 'inconclusive',
+    model: 'list-append',
+    isolation,
+    operations: transactions.length,
+    unknown: count('unknown'),
+    failed: count('fail'),
+    anomalies: [],
+    reason: null,
+  }
   return { report, stopped: watch.stopped, milliseconds: watch.elapsedMs, weaker: [] }
 }
 
@@ -122,7 +166,9 @@ export async function judgeSequential(history: History, model: ModelName, limits
   const watch = new Watch(limits)
   const checking = sequentialCheck(history, model)
   let turn = checking.next()
-  for (; turn.done !== true && !watch.isOver(); turn = checking.next()) await watch.breathe(() => 'looking for an order')
-  const sentence = watch.stopped === 'interrupted' ? 'The search was interrupted.' : 'The time ran out (--budget-seconds).'
+  for (; turn.done !== true && !watch.isOver(); turn = checking.next())
+    await watch.breathe(() => 'looking for an order')
+  const sentence =
+    watch.stopped === 'interrupted' ? 'The search was interrupted.' : 'The time ran out (--budget-seconds).'
   return turn.done === true ? turn.value : { check: 'sequential', verdict: 'inconclusive', sentence, evidence: [] }
 }

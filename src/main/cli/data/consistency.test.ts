@@ -10,30 +10,59 @@ import { get } from './carry-out'
 import { consistently, type ConsistencyOptions } from './consistency'
 import { Sessions } from './sessions'
 
-const NODES = [{ nodeId: 'n1', member: 'voter', state: 'running' }, { nodeId: 'n2', member: 'voter', state: 'killed' }, { nodeId: 'n3', member: 'witness', state: 'running' }]
+const NODES = [
+  { nodeId: 'n1', member: 'voter', state: 'running' },
+  { nodeId: 'n2', member: 'voter', state: 'killed' },
+  { nodeId: 'n3', member: 'witness', state: 'running' },
+]
 let data: string
 let demands: (Demand | undefined)[]
 
 beforeEach(() => {
   data = mkdtempSync(path.join(os.tmpdir(), 'quorate-sessions-'))
   demands = []
-  return () => { rmSync(data, { recursive: true, force: true }) }
+  return () => {
+    rmSync(data, { recursive: true, force: true })
+  }
 })
 
-/** One `get` of a cluster that answers at position `writer: 1`. Returns its hint or outcome, or the code of its refusal. */
-async function command(options: Omit<ConsistencyOptions, 'data'>, { id = 'sandbox-1', writer = 'n1', recoveries = 0, othersExist = true, nodes = NODES, isBehind = false } = {}): Promise<string> {
-  const source = { by: ['n1'], ageMs: 0, position: { lineage: lineageOf(id, recoveries), vector: new Map([[writer, 1]]) } }
+/**
+ * One `get` of a cluster that answers at position `writer: 1`. Returns its hint or outcome, or the code of its refusal.
+ */
+async function command(
+  options: Omit<ConsistencyOptions, 'data'>,
+  { id = 'sandbox-1', writer = 'n1', recoveries = 0, othersExist = true, nodes = NODES, isBehind = false } = {},
+): Promise<string> {
+  const source = {
+    by: ['n1'],
+    ageMs: 0,
+    position: { lineage: lineageOf(id, recoveries), vector: new Map([[writer, 1]]) },
+  }
   const client: OperationClient = {
-    nowMs: () => 0, leader: () => null, setMembers: () => undefined, outvoted: () => new Map(), close: () => undefined,
+    nowMs: () => 0,
+    leader: () => null,
+    setMembers: () => undefined,
+    outvoted: () => new Map(),
+    close: () => undefined,
     run: ({ demand, done }) => {
       demands.push(demand)
-      if (isBehind) setImmediate(() => { done({ kind: 'failed', code: 'not-yet', message: 'n1 is behind.' }) })
-      else setImmediate(() => { done({ kind: 'ok', reply: encodeReply({ kind: 'value', value: Uint8Array.of(65) }), repeated: false, source }) })
+      if (isBehind)
+        setImmediate(() => {
+          done({ kind: 'failed', code: 'not-yet', message: 'n1 is behind.' })
+        })
+      else
+        setImmediate(() => {
+          done({ kind: 'ok', reply: encodeReply({ kind: 'value', value: Uint8Array.of(65) }), repeated: false, source })
+        })
     },
   }
   const state = { protocol: 'raft', options: {}, nodes, recoveries } as unknown as SandboxState
-  const result = await consistently({ cluster: { id, name: 'demo' }, client, timeoutMs: 1, state, exists: () => Promise.resolve(othersExist) }, { ...options, data }, (reached) => get(reached, 'k'))
-  return result.ok ? result.value.hint ?? result.value.outcome : result.error.code
+  const result = await consistently(
+    { cluster: { id, name: 'demo' }, client, timeoutMs: 1, state, exists: () => Promise.resolve(othersExist) },
+    { ...options, data },
+    (reached) => get(reached, 'k'),
+  )
+  return result.ok ? (result.value.hint ?? result.value.outcome) : result.error.code
 }
 
 const ANN = { session: 'ann', consistency: 'causal' } as const
@@ -60,12 +89,20 @@ test('a session that does not fit is refused before anything is sent, until it i
 })
 
 test('a member that cannot answer is named', async () => {
-  expect(await Promise.all(['n1', 'n2', 'n3', 'n9'].map((member) => command({ member })))).toEqual(['done', 'member-down', 'no-data', 'no-such-member'])
+  expect(await Promise.all(['n1', 'n2', 'n3', 'n9'].map((member) => command({ member })))).toEqual([
+    'done',
+    'member-down',
+    'no-data',
+    'no-such-member',
+  ])
 })
 
 test('members of an older version get plain requests only', async () => {
   const nodes = NODES.map((node) => ({ ...node, isOutdated: true }))
-  expect([await command({ consistency: 'eventual' }, { nodes }), await command(ANN, { nodes })]).toEqual(['done', 'members-outdated'])
+  expect([await command({ consistency: 'eventual' }, { nodes }), await command(ANN, { nodes })]).toEqual([
+    'done',
+    'members-outdated',
+  ])
   expect(demands).toEqual([undefined])
 })
 

@@ -9,7 +9,10 @@ const usage = (message: string, hint: string): Result<never, 'usage'> => fail('u
 export function parseName(text: string, what: 'key' | 'queue' | 'counter' | 'lock' | 'set'): Result<string, 'usage'> {
   const bytes = utf8Encode(text).length
   if (bytes > 0 && bytes <= KEY_BYTES_MAX) return ok(text)
-  return usage(bytes === 0 ? `The name of the ${what} is empty.` : `The name of the ${what} is ${String(bytes)} bytes long.`, `Give 1 to ${String(KEY_BYTES_MAX)} bytes.`)
+  return usage(
+    bytes === 0 ? `The name of the ${what} is empty.` : `The name of the ${what} is ${String(bytes)} bytes long.`,
+    `Give 1 to ${String(KEY_BYTES_MAX)} bytes.`,
+  )
 }
 
 export function parseSeconds(text: string, secondsMax: number): Result<number, 'usage'> {
@@ -25,19 +28,32 @@ export function parseDelta(text: string): Result<number, 'usage'> {
 }
 
 /** A value as it was typed; of `-` what standard input holds. */
-export async function readValue(text: string, standardInput: () => AsyncIterable<Uint8Array>): Promise<Result<Uint8Array, 'usage'>> {
+export async function readValue(
+  text: string,
+  standardInput: () => AsyncIterable<Uint8Array>,
+): Promise<Result<Uint8Array, 'usage'>> {
   const bytes = text === '-' ? await readAtMost(standardInput(), VALUE_BYTES_MAX + 1) : utf8Encode(text)
-  if (bytes.length > VALUE_BYTES_MAX) return usage('The value is too large.', `Give at most ${String(VALUE_BYTES_MAX)} bytes.`)
-  if (text === '-' && utf8Decode(bytes) === null) return usage('Standard input is no UTF-8 text.', 'Values are text here; encode other bytes, for example with base64.')
+  if (bytes.length > VALUE_BYTES_MAX)
+    return usage('The value is too large.', `Give at most ${String(VALUE_BYTES_MAX)} bytes.`)
+  if (text === '-' && utf8Decode(bytes) === null)
+    return usage(
+      'Standard input is no UTF-8 text.',
+      'Values are text here; encode other bytes, for example with base64.',
+    )
   return ok(bytes)
 }
 
 /** Reads a transaction or a saga from a file; of `-` from standard input. */
-export async function readRequest<Value>(file: string, standardInput: () => AsyncIterable<Uint8Array>, parse: (text: string) => Result<Value>): Promise<Result<Value>> {
+export async function readRequest<Value>(
+  file: string,
+  standardInput: () => AsyncIterable<Uint8Array>,
+  parse: (text: string) => Result<Value>,
+): Promise<Result<Value>> {
   const name = file === '-' ? 'Standard input' : file
   try {
     const bytes = await readAtMost(file === '-' ? standardInput() : createReadStream(file), REQUEST_CHARACTERS_MAX + 1)
-    if (bytes.length > REQUEST_CHARACTERS_MAX) return fail('invalid-input', `${name} is too large.`, 'A request holds at most 1,000 keys and 256 KiB.')
+    if (bytes.length > REQUEST_CHARACTERS_MAX)
+      return fail('invalid-input', `${name} is too large.`, 'A request holds at most 1,000 keys and 256 KiB.')
     const text = utf8Decode(bytes)
     return text === null ? fail('invalid-input', `${name} is no UTF-8 text.`, 'Give a JSON file.') : parse(text)
   } catch (error) {

@@ -1,4 +1,6 @@
-/** From the name of a cluster to its members: the console that runs it tells where they are, and is asked nothing more. */
+/**
+ * From the name of a cluster to its members: the console that runs it tells where they are, and is asked nothing more.
+ */
 import type { ClusterView } from '../../../contract/clusters'
 import type { SandboxState } from '../../../contract/sandbox'
 import type { Result } from '../../../core/base'
@@ -39,32 +41,74 @@ export interface WatchedCluster extends ReachedCluster {
   readonly view: () => Promise<Result<ClusterView>>
 }
 
-export async function reach(options: Pick<DataOptions, 'cluster' | 'data'>, timeoutMs: number, work: (reached: WatchedCluster) => Promise<Outcome>): Promise<Outcome> {
-  return onCluster(options.data, options.cluster, async (connection, { id, name }) => {
-    const state = await connection.call('sandbox.state', { clusterId: id })
-    if (!state.ok) return failed(state.error)
-    const { phase, protocol, nodes, clientKeyFile, credentialsFile } = state.value
-    if (phase === 'stopped' || phase === 'stopping') {
-      return failed({ code: 'wrong-state', message: `${name} (${PROTOCOLS[protocol].title}) is ${phase}.`, hint: `Start it with \`quorate cluster up ${JSON.stringify(name)}\`.` })
-    }
-    const credentials = readCredentials(credentialsFile)
-    if (!credentials.ok) {
-      return failed({ code: 'wrong-state', message: `A client of ${name} cannot prove who it is: ${credentials.error.message}`, hint: 'Stop the cluster and start it again: missing keys are made then.' })
-    }
-    const key = clientKeyFile === undefined ? null : readPrivateKey(clientKeyFile)
-    if (key?.ok === false) {
-      return failed({ code: 'wrong-state', message: `A client of ${name} cannot sign its commands: ${key.error.message}`, hint: `Put ${clientKeyFile ?? ''} back, or delete the cluster and create it again.` })
-    }
-    // Those that are down too: how many have to say the same is counted from all of them.
-    const network = openNetwork({ config: state.value.sshConfig ?? null, questions: questionsHere(false, options.data) })
-    const members = nodes.map(({ nodeId, host, address, port }) => ({ nodeId, host: address, port, ...(host !== undefined && { tunnel: () => network.dial(host, { host: address, port }) }) }))
-    const client = connectCluster({ credentials: credentials.value, members, protocol, isSharded: state.value.shards !== undefined, ...(key === null ? {} : { signCommand: commandSigner(key.value) }) })
-    try {
-      return await work({ cluster: { id, name }, client, timeoutMs, state: state.value, exists: async (clusterId) => (await connection.call('sandbox.state', { clusterId })).ok, view: () => connection.call('clusters.view', { clusterId: id }) })
-    } finally {
-      await client.shards?.settle()
-      client.close()
-      network.close()
-    }
-  }, { onlyLooks: true })
+export async function reach(
+  options: Pick<DataOptions, 'cluster' | 'data'>,
+  timeoutMs: number,
+  work: (reached: WatchedCluster) => Promise<Outcome>,
+): Promise<Outcome> {
+  return onCluster(
+    options.data,
+    options.cluster,
+    async (connection, { id, name }) => {
+      const state = await connection.call('sandbox.state', { clusterId: id })
+      if (!state.ok) return failed(state.error)
+      const { phase, protocol, nodes, clientKeyFile, credentialsFile } = state.value
+      if (phase === 'stopped' || phase === 'stopping') {
+        return failed({
+          code: 'wrong-state',
+          message: `${name} (${PROTOCOLS[protocol].title}) is ${phase}.`,
+          hint: `Start it with \`quorate cluster up ${JSON.stringify(name)}\`.`,
+        })
+      }
+      const credentials = readCredentials(credentialsFile)
+      if (!credentials.ok) {
+        return failed({
+          code: 'wrong-state',
+          message: `A client of ${name} cannot prove who it is: ${credentials.error.message}`,
+          hint: 'Stop the cluster and start it again: missing keys are made then.',
+        })
+      }
+      const key = clientKeyFile === undefined ? null : readPrivateKey(clientKeyFile)
+      if (key?.ok === false) {
+        return failed({
+          code: 'wrong-state',
+          message: `A client of ${name} cannot sign its commands: ${key.error.message}`,
+          hint: `Put ${clientKeyFile ?? ''} back, or delete the cluster and create it again.`,
+        })
+      }
+      // Those that are down too: how many have to say the same is counted from all of them.
+      const network = openNetwork({
+        config: state.value.sshConfig ?? null,
+        questions: questionsHere(false, options.data),
+      })
+      const members = nodes.map(({ nodeId, host, address, port }) => ({
+        nodeId,
+        host: address,
+        port,
+        ...(host !== undefined && { tunnel: () => network.dial(host, { host: address, port }) }),
+      }))
+      const client = connectCluster({
+        credentials: credentials.value,
+        members,
+        protocol,
+        isSharded: state.value.shards !== undefined,
+        ...(key === null ? {} : { signCommand: commandSigner(key.value) }),
+      })
+      try {
+        return await work({
+          cluster: { id, name },
+          client,
+          timeoutMs,
+          state: state.value,
+          exists: async (clusterId) => (await connection.call('sandbox.state', { clusterId })).ok,
+          view: () => connection.call('clusters.view', { clusterId: id }),
+        })
+      } finally {
+        await client.shards?.settle()
+        client.close()
+        network.close()
+      }
+    },
+    { onlyLooks: true },
+  )
 }

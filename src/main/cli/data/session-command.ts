@@ -16,19 +16,48 @@ async function list(kept: Sessions): Promise<Outcome> {
   for (const name of await kept.names()) {
     const opened = await kept.open(name)
     if (!opened.ok) sessions.push({ name, damaged: true, cluster: null, usedAtMs: null, position: null })
-    else if (opened.value.home !== null) sessions.push({ name, damaged: false, cluster: opened.value.home.cluster, usedAtMs: opened.value.usedAtMs, position: positionJson(opened.value.positions.seen) })
+    else if (opened.value.home !== null)
+      sessions.push({
+        name,
+        damaged: false,
+        cluster: opened.value.home.cluster,
+        usedAtMs: opened.value.usedAtMs,
+        position: positionJson(opened.value.positions.seen),
+      })
   }
-  const rows = sessions.map(({ name, cluster, usedAtMs }) => (cluster === null ? [name, '(damaged)', ''] : [name, printable(cluster.name), new Date(usedAtMs).toISOString()]))
-  return printed(rows.length === 0 ? 'There are no sessions. --session NAME begins one.' : columns([['SESSION', 'CLUSTER', 'LAST USED'], ...rows]), EXIT.ok, { sessions })
+  const rows = sessions.map(({ name, cluster, usedAtMs }) =>
+    cluster === null ? [name, '(damaged)', ''] : [name, printable(cluster.name), new Date(usedAtMs).toISOString()],
+  )
+  return printed(
+    rows.length === 0
+      ? 'There are no sessions. --session NAME begins one.'
+      : columns([['SESSION', 'CLUSTER', 'LAST USED'], ...rows]),
+    EXIT.ok,
+    { sessions },
+  )
 }
 
 export function sessionCommand(fallback: string, finish: Finish): Command {
   const session = new Command('session').description('the sessions that --session has begun')
-  const sub = (name: string, description: string): Command => session.command(name).description(description).option('--json', 'print JSON as described in docs/json.md').addOption(dataOption(fallback))
-  sub('list', 'each session with its cluster').action(async ({ data, json }: Options) => { finish(inForm(await list(new Sessions(data)), json)) })
-  sub('delete', 'forget what a session has written and seen; the data stays').argument('<name>').action(async (name: string, { data, json }: Options) => {
-    const deleted = await new Sessions(data).delete(name)
-    finish(inForm(deleted.ok ? printed(`Session ${name} was deleted.`, EXIT.ok, { deleted: name }) : failed(deleted.error), json))
+  const sub = (name: string, description: string): Command =>
+    session
+      .command(name)
+      .description(description)
+      .option('--json', 'print JSON as described in docs/json.md')
+      .addOption(dataOption(fallback))
+  sub('list', 'each session with its cluster').action(async ({ data, json }: Options) => {
+    finish(inForm(await list(new Sessions(data)), json))
   })
+  sub('delete', 'forget what a session has written and seen; the data stays')
+    .argument('<name>')
+    .action(async (name: string, { data, json }: Options) => {
+      const deleted = await new Sessions(data).delete(name)
+      finish(
+        inForm(
+          deleted.ok ? printed(`Session ${name} was deleted.`, EXIT.ok, { deleted: name }) : failed(deleted.error),
+          json,
+        ),
+      )
+    })
   return session
 }

@@ -1,6 +1,7 @@
 /**
- * Sessions that outlive a command: `<data>/sessions/<name>/`, with one file at rest. A command joins all files there, writes its result as a new
- * file, and then removes those that it had read. Positions only grow, so commands that run at once need no lock and lose nothing.
+ * Sessions that outlive a command: `<data>/sessions/<name>/`, with one file at rest. A command joins all files there,
+ * writes its result as a new file, and then removes those that it had read. Positions only grow, so commands that run
+ * at once need no lock and lose nothing.
  */
 import { randomUUID } from 'node:crypto'
 import { access, constants, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises'
@@ -16,13 +17,30 @@ const FILE_BYTES_MAX = 4 * 1024 * 1024
 const READS_MAX = 100
 
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
-const position = v.nullable(v.union([
-  v.object({ lineage: v.string(), index: count }),
-  v.object({ lineage: v.string(), vector: v.pipe(v.record(v.string(), count), v.transform((numbers) => new Map(Object.entries(numbers)))) }),
-]))
-const fileSchema = v.pipe(v.string(), v.parseJson(), v.object({
-  version: v.literal(1), cluster: v.object({ id: clusterId, name: clusterName }), lineage: v.string(), usedAtMs: v.pipe(count, v.maxValue(8e15)), written: position, seen: position,
-}))
+const position = v.nullable(
+  v.union([
+    v.object({ lineage: v.string(), index: count }),
+    v.object({
+      lineage: v.string(),
+      vector: v.pipe(
+        v.record(v.string(), count),
+        v.transform((numbers) => new Map(Object.entries(numbers))),
+      ),
+    }),
+  ]),
+)
+const fileSchema = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({
+    version: v.literal(1),
+    cluster: v.object({ id: clusterId, name: clusterName }),
+    lineage: v.string(),
+    usedAtMs: v.pipe(count, v.maxValue(8e15)),
+    written: position,
+    seen: position,
+  }),
+)
 type SessionFile = v.InferOutput<typeof fileSchema>
 
 /** The cluster that a session belongs to, and which of its histories. */
@@ -38,9 +56,11 @@ export interface KeptSession {
   readonly files: readonly string[]
 }
 
-export const positionJson = (at: Position | null): object | null => (at !== null && 'vector' in at ? { lineage: at.lineage, vector: Object.fromEntries(at.vector) } : at)
+export const positionJson = (at: Position | null): object | null =>
+  at !== null && 'vector' in at ? { lineage: at.lineage, vector: Object.fromEntries(at.vector) } : at
 
-export const beginAgain = (name: string): string => `Use another name, or begin it again: \`quorate data session delete ${name}\`.`
+export const beginAgain = (name: string): string =>
+  `Use another name, or begin it again: \`quorate data session delete ${name}\`.`
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
 
 export class Sessions {
@@ -63,20 +83,34 @@ export class Sessions {
       const parts = read.flatMap(({ part }) => part ?? [])
       const [home = null] = parts
       // To go on with less would give answers that are weaker than asked for.
-      if (parts.length < read.length || parts.some(({ lineage }) => lineage !== home?.lineage)) return fail('session-damaged', `Session ${name} cannot be read: its files are damaged.`, beginAgain(name))
+      if (parts.length < read.length || parts.some(({ lineage }) => lineage !== home?.lineage))
+        return fail('session-damaged', `Session ${name} cannot be read: its files are damaged.`, beginAgain(name))
       const positions = new SessionPositions()
       for (const { written, seen } of parts) {
         positions.wrote(written)
         positions.read(seen)
       }
-      return ok({ name, home, positions, usedAtMs: Math.max(0, ...parts.map(({ usedAtMs }) => usedAtMs)), files: read.map(({ file }) => file) })
+      return ok({
+        name,
+        home,
+        positions,
+        usedAtMs: Math.max(0, ...parts.map(({ usedAtMs }) => usedAtMs)),
+        files: read.map(({ file }) => file),
+      })
     })
   }
 
   save({ name, positions, files }: KeptSession, { cluster, lineage }: SessionHome): Promise<Result<undefined>> {
     return this.#within(name, async (folder) => {
       const file = path.join(folder, randomUUID())
-      const content = { version: 1, cluster, lineage, usedAtMs: Date.now(), written: positionJson(positions.written), seen: positionJson(positions.seen) }
+      const content = {
+        version: 1,
+        cluster,
+        lineage,
+        usedAtMs: Date.now(),
+        written: positionJson(positions.written),
+        seen: positionJson(positions.seen),
+      }
       await writeFile(`${file}.new`, JSON.stringify(content), { mode: 0o600, flush: true })
       await rename(`${file}.new`, `${file}.json`)
       for (const each of files) await rm(each, { force: true })
@@ -86,32 +120,50 @@ export class Sessions {
 
   delete(name: string): Promise<Result<undefined>> {
     return this.#within(name, async (folder) => {
-      if (!(await this.names()).includes(name)) return fail('not-found', `There is no session ${name}.`, 'See them with `quorate data session list`.')
+      if (!(await this.names()).includes(name))
+        return fail('not-found', `There is no session ${name}.`, 'See them with `quorate data session list`.')
       await rm(folder, { recursive: true, force: true })
       return ok()
     })
   }
 
   async #within<Value>(name: string, work: (folder: string) => Promise<Result<Value>>): Promise<Result<Value>> {
-    if (!NAME.test(name)) return fail('usage', 'That is no name for a session.', 'Give 1 to 64 letters, digits, dots or dashes; begin with a letter or digit.')
+    if (!NAME.test(name))
+      return fail(
+        'usage',
+        'That is no name for a session.',
+        'Give 1 to 64 letters, digits, dots or dashes; begin with a letter or digit.',
+      )
     const folder = path.join(this.#folder, name)
     try {
       return await work(folder)
     } catch (error) {
-      return fail('session-not-kept', `Session ${name} cannot be kept in ${folder} (${codeOf(error)}).`, 'Check the free space and the permissions there.')
+      return fail(
+        'session-not-kept',
+        `Session ${name} cannot be kept in ${folder} (${codeOf(error)}).`,
+        'Check the free space and the permissions there.',
+      )
     }
   }
 }
 
 /** `part` is null if the file is damaged. */
-async function readAll(folder: string, readsLeft: number): Promise<readonly { readonly file: string; readonly part: SessionFile | null }[]> {
+async function readAll(
+  folder: string,
+  readsLeft: number,
+): Promise<readonly { readonly file: string; readonly part: SessionFile | null }[]> {
   const files = (await readdir(folder)).filter((each) => each.endsWith('.json')).map((each) => path.join(folder, each))
   try {
-    return await Promise.all(files.map(async (file) => {
-      const found = await stat(file)
-      const parsed = v.safeParse(fileSchema, found.isFile() && found.size <= FILE_BYTES_MAX ? await readFile(file, 'utf8') : '')
-      return { file, part: parsed.success ? parsed.output : null }
-    }))
+    return await Promise.all(
+      files.map(async (file) => {
+        const found = await stat(file)
+        const parsed = v.safeParse(
+          fileSchema,
+          found.isFile() && found.size <= FILE_BYTES_MAX ? await readFile(file, 'utf8') : '',
+        )
+        return { file, part: parsed.success ? parsed.output : null }
+      }),
+    )
   } catch (error) {
     if (codeOf(error) !== 'ENOENT' || readsLeft === 0) throw error
     return readAll(folder, readsLeft - 1)

@@ -12,28 +12,53 @@ import type { Reached } from './reach'
 
 const WHERE = '`quorate data transactions` shows what it waits for.'
 const writtenBy = ({ write }: Transaction): string[] => write.map(({ key }) => key)
-const unmetText = ({ why, key }: { readonly why: string; readonly key: string }): string => `${onOneLine(key)} ${why === 'mismatch' ? 'does not hold what was expected' : 'would pass a limit'}`
+const unmetText = ({ why, key }: { readonly why: string; readonly key: string }): string =>
+  `${onOneLine(key)} ${why === 'mismatch' ? 'does not hold what was expected' : 'would pass a limit'}`
 
-export async function transactionAnswer({ client, timeoutMs, wrote }: Reached, transaction: Transaction): Promise<CarriedOut> {
+export async function transactionAnswer(
+  { client, timeoutMs, wrote }: Reached,
+  transaction: Transaction,
+): Promise<CarriedOut> {
   const outcome = await transact(client, transaction, client.nowMs() + timeoutMs)
   switch (outcome.kind) {
     case 'committed': {
       wrote?.(writtenBy(transaction))
       const { id, groups, values } = outcome
       const read = transaction.read.map((key, at) => ({ key, value: values[at] ?? null }))
-      const head = groups.length > 1 ? `The transaction was committed in groups ${groups.toSorted((one, other) => one - other).join(', ')}.` : 'The transaction was committed.'
+      const head =
+        groups.length > 1
+          ? `The transaction was committed in groups ${groups.toSorted((one, other) => one - other).join(', ')}.`
+          : 'The transaction was committed.'
       return ok({
-        outcome: 'done', text: read.length === 0 ? head : `${head}\n${columns(read.map(({ key, value }) => [onOneLine(key), value === null ? '(nothing)' : onOneLine(valueText(value))]))}`,
-        fields: { id, ...(client.shards && { groups }), read: read.map(({ key, value }) => ({ key, ...(value === null ? { value } : valueFields(value)) })) },
+        outcome: 'done',
+        text:
+          read.length === 0
+            ? head
+            : `${head}\n${columns(read.map(({ key, value }) => [onOneLine(key), value === null ? '(nothing)' : onOneLine(valueText(value))]))}`,
+        fields: {
+          id,
+          ...(client.shards && { groups }),
+          read: read.map(({ key, value }) => ({ key, ...(value === null ? { value } : valueFields(value)) })),
+        },
       })
     }
-    case 'unmet': return ok({ outcome: outcome.why, text: `${unmetText(outcome)}; nothing was changed.`, fields: { key: outcome.key } })
-    case 'locked': return ok(lockedAnswer('A key of the transaction', outcome.id))
-    case 'failed': return failureOf(outcome.code, `Nothing was changed: ${outcome.message}`)
-    case 'unknown': return ok({
-      outcome: 'unknown', text: `It is not known whether ${outcome.id === null ? 'the transaction' : `transaction ${outcome.id}`} was committed: ${outcome.message}`, fields: { id: outcome.id },
-      hint: `It takes effect as a whole or not at all. ${outcome.id === null ? 'Read one of its keys before you run it again.' : WHERE}`,
-    })
+    case 'unmet':
+      return ok({
+        outcome: outcome.why,
+        text: `${unmetText(outcome)}; nothing was changed.`,
+        fields: { key: outcome.key },
+      })
+    case 'locked':
+      return ok(lockedAnswer('A key of the transaction', outcome.id))
+    case 'failed':
+      return failureOf(outcome.code, `Nothing was changed: ${outcome.message}`)
+    case 'unknown':
+      return ok({
+        outcome: 'unknown',
+        text: `It is not known whether ${outcome.id === null ? 'the transaction' : `transaction ${outcome.id}`} was committed: ${outcome.message}`,
+        fields: { id: outcome.id },
+        hint: `It takes effect as a whole or not at all. ${outcome.id === null ? 'Read one of its keys before you run it again.' : WHERE}`,
+      })
   }
 }
 
@@ -42,20 +67,34 @@ type StepState = SagaStepBrief['state']
 /** Returns the state of each step at the end; as far as it was seen, if the saga has not ended. */
 function statesOf({ steps }: Saga, outcome: SagaEnd, seen: readonly StepState[]): readonly (StepState | null)[] {
   return steps.map((_, at) => {
-    if (outcome.kind !== 'undone') return outcome.kind === 'done' ? 'done' : seen[at] ?? null
+    if (outcome.kind !== 'undone') return outcome.kind === 'done' ? 'done' : (seen[at] ?? null)
     return at < outcome.step ? 'undone' : at === outcome.step ? 'failed' : 'waiting'
   })
 }
 
 /** `say` gets a line whenever a step ends. */
-export async function sagaAnswer({ client, timeoutMs, wrote }: Reached, saga: Saga, say: ((text: string) => void) | null): Promise<CarriedOut> {
-  if (client.shards === undefined) return fail(SAGA_NEEDS_SHARDS.code, SAGA_NEEDS_SHARDS.message, SAGA_NEEDS_SHARDS.hint)
+export async function sagaAnswer(
+  { client, timeoutMs, wrote }: Reached,
+  saga: Saga,
+  say: ((text: string) => void) | null,
+): Promise<CarriedOut> {
+  if (client.shards === undefined)
+    return fail(SAGA_NEEDS_SHARDS.code, SAGA_NEEDS_SHARDS.message, SAGA_NEEDS_SHARDS.hint)
   let seen: readonly StepState[] = []
   const said = new Set<string>()
   const tell = (states: readonly (StepState | null)[]): void => {
-    const numbered = [...saga.steps.entries()].map(([at, step]) => ({ state: states[at], name: `step ${at + 1} of ${saga.steps.length} (${onOneLine(writtenBy(step.do).join(', ') || 'no writes').slice(0, 80)})` }))
+    const numbered = [...saga.steps.entries()].map(([at, step]) => ({
+      state: states[at],
+      name: `step ${at + 1} of ${saga.steps.length} (${onOneLine(writtenBy(step.do).join(', ') || 'no writes').slice(0, 80)})`,
+    }))
     const lines = [
-      ...numbered.flatMap(({ state, name }) => (state === 'done' || state === 'undoing' || state === 'undone' ? [`… ${name} is done`] : state === 'failed' ? [`… ${name} has failed`] : [])),
+      ...numbered.flatMap(({ state, name }) =>
+        state === 'done' || state === 'undoing' || state === 'undone'
+          ? [`… ${name} is done`]
+          : state === 'failed'
+            ? [`… ${name} has failed`]
+            : [],
+      ),
       ...numbered.flatMap(({ state, name }) => (state === 'undone' ? [`… ${name} is undone`] : [])).reverse(),
     ]
     for (const line of lines.filter((each) => !said.has(each))) {
@@ -63,19 +102,43 @@ export async function sagaAnswer({ client, timeoutMs, wrote }: Reached, saga: Sa
       say?.(printable(`${line}\n`))
     }
   }
-  const outcome = await runSaga(client.shards, saga, client.nowMs() + timeoutMs, ({ steps }: SagaProgress) => { tell(seen = steps.map(({ state }) => state)) })
+  const outcome = await runSaga(client.shards, saga, client.nowMs() + timeoutMs, ({ steps }: SagaProgress) => {
+    tell((seen = steps.map(({ state }) => state)))
+  })
   if (outcome.kind === 'failed') return failureOf(outcome.code, `Nothing was changed: ${outcome.message}`)
   wrote?.(saga.steps.flatMap((step) => [...writtenBy(step.do), ...(step.undo === null ? [] : writtenBy(step.undo))]))
   const states = statesOf(saga, outcome, seen)
   tell(states)
-  const fields = { id: outcome.id, steps: saga.steps.map((step, at) => ({ keys: writtenBy(step.do), state: states[at] })) }
+  const fields = {
+    id: outcome.id,
+    steps: saga.steps.map((step, at) => ({ keys: writtenBy(step.do), state: states[at] })),
+  }
   switch (outcome.kind) {
-    case 'done': return ok({ outcome: 'done', text: `Saga ${outcome.id} is done: ${saga.steps.length === 1 ? '1 step' : `all ${saga.steps.length} steps`}.`, fields })
-    case 'undone': return ok({
-      outcome: 'undone', text: `Saga ${outcome.id} turned back at step ${outcome.step + 1}: ${unmetText(outcome)}. ${outcome.step === 0 ? 'Nothing was changed.' : 'The steps before it are undone.'}`,
-      fields: { ...fields, failed: { step: outcome.step + 1, why: outcome.why, key: outcome.key } },
-    })
-    case 'running': return ok({ outcome: 'unknown', text: `Saga ${outcome.id} has not ended yet. The cluster carries it on.`, hint: `Do not run it again. ${WHERE}`, fields })
-    case 'unknown': return ok({ outcome: 'unknown', text: `It is not known whether the saga has begun: ${outcome.message}`, hint: 'Look with `quorate data transactions` and read its keys before you run it again.', fields })
+    case 'done':
+      return ok({
+        outcome: 'done',
+        text: `Saga ${outcome.id} is done: ${saga.steps.length === 1 ? '1 step' : `all ${saga.steps.length} steps`}.`,
+        fields,
+      })
+    case 'undone':
+      return ok({
+        outcome: 'undone',
+        text: `Saga ${outcome.id} turned back at step ${outcome.step + 1}: ${unmetText(outcome)}. ${outcome.step === 0 ? 'Nothing was changed.' : 'The steps before it are undone.'}`,
+        fields: { ...fields, failed: { step: outcome.step + 1, why: outcome.why, key: outcome.key } },
+      })
+    case 'running':
+      return ok({
+        outcome: 'unknown',
+        text: `Saga ${outcome.id} has not ended yet. The cluster carries it on.`,
+        hint: `Do not run it again. ${WHERE}`,
+        fields,
+      })
+    case 'unknown':
+      return ok({
+        outcome: 'unknown',
+        text: `It is not known whether the saga has begun: ${outcome.message}`,
+        hint: 'Look with `quorate data transactions` and read its keys before you run it again.',
+        fields,
+      })
   }
 }

@@ -5,7 +5,9 @@ export const openEcho: OpenWorkload = () => ({
   request: (body, answer) => {
     if (body.type !== 'echo') return false
     const { echo } = body
-    answer(echo === undefined ? errorBody('malformedRequest', 'echo has nothing to say back.') : { type: 'echo_ok', echo })
+    answer(
+      echo === undefined ? errorBody('malformedRequest', 'echo has nothing to say back.') : { type: 'echo_ok', echo },
+    )
     return true
   },
   hear: () => undefined,

@@ -18,14 +18,20 @@ class Gossips {
     this.ids = Array.from({ length: count }, (_, i) => `n${i}`)
     for (const nodeId of this.ids) {
       const host: Host = {
-        nodeId, nodeIds: this.ids, log: () => undefined, nowMs: () => this.#nowMs,
+        nodeId,
+        nodeIds: this.ids,
+        log: () => undefined,
+        nowMs: () => this.#nowMs,
         send: (to, body) => {
           this.sent++
           this.inFlight.push({ from: nodeId, to, body })
         },
         every: (periodMs, run) => void this.#timers.push({ periodMs, run, dueMs: periodMs }),
       }
-      this.nodes.set(nodeId, new Gossip<number>(host, { parse: (raw) => (typeof raw === 'number' ? raw : null), join: Math.max }))
+      this.nodes.set(
+        nodeId,
+        new Gossip<number>(host, { parse: (raw) => (typeof raw === 'number' ? raw : null), join: Math.max }),
+      )
     }
   }
 
@@ -52,28 +58,33 @@ class Gossips {
 describe('gossip', () => {
   it('brings every node to the join of all values, whatever the network loses, doubles and reorders', () => {
     const step = fc.record({ node: fc.nat(3), key: fc.constantFrom('a', 'b', 'c'), value: fc.nat(9) })
-    fc.assert(fc.property(fc.array(step, { maxLength: 40 }), fc.nat(), fc.boolean(), (steps, seed, isLine) => {
-      const random = seededRandom(seed)
-      const it = new Gossips(4)
-      if (isLine) for (const [i, id] of it.ids.entries()) it.nodes.get(id)?.setPeers(it.ids.filter((_, other) => Math.abs(other - i) === 1))
-      const expected = new Map<string, number>()
-      for (const { node, key, value } of steps) {
-        it.nodes.get(`n${node}`)?.set(key, value)
-        expected.set(key, Math.max(value, expected.get(key) ?? 0))
-        for (let i = random.integer(0, 6); i > 0 && it.inFlight.length > 0; i--) {
-          const at = random.integer(0, it.inFlight.length)
-          if (random.next() < 0.3) it.inFlight.splice(at, 1)
-          else if (random.next() < 0.2) it.inFlight.push(it.inFlight[at] as (typeof it.inFlight)[number])
-          else it.deliver(at)
+    fc.assert(
+      fc.property(fc.array(step, { maxLength: 40 }), fc.nat(), fc.boolean(), (steps, seed, isLine) => {
+        const random = seededRandom(seed)
+        const it = new Gossips(4)
+        if (isLine)
+          for (const [i, id] of it.ids.entries())
+            it.nodes.get(id)?.setPeers(it.ids.filter((_, other) => Math.abs(other - i) === 1))
+        const expected = new Map<string, number>()
+        for (const { node, key, value } of steps) {
+          it.nodes.get(`n${node}`)?.set(key, value)
+          expected.set(key, Math.max(value, expected.get(key) ?? 0))
+          for (let i = random.integer(0, 6); i > 0 && it.inFlight.length > 0; i--) {
+            const at = random.integer(0, it.inFlight.length)
+            if (random.next() < 0.3) it.inFlight.splice(at, 1)
+            else if (random.next() < 0.2) it.inFlight.push(it.inFlight[at] as (typeof it.inFlight)[number])
+            else it.deliver(at)
+          }
+          it.pass(random.integer(0, 200))
         }
-        it.pass(random.integer(0, 200))
-      }
-      it.settle()
-      for (const id of it.ids) expect(it.nodes.get(id)?.values().sort()).toEqual([...expected.values()].sort())
-      const { sent } = it
-      it.settle()
-      expect(it.sent).toBe(sent)
-    }), { numRuns: 200 })
+        it.settle()
+        for (const id of it.ids) expect(it.nodes.get(id)?.values().sort()).toEqual([...expected.values()].sort())
+        const { sent } = it
+        it.settle()
+        expect(it.sent).toBe(sent)
+      }),
+      { numRuns: 200 },
+    )
   })
 
   it('gets everything across a network so slow that each message is repeated before its answer comes', () => {
@@ -105,7 +116,8 @@ describe('gossip', () => {
   it('leaves out what is no value, and answers all the same', () => {
     const it = new Gossips(2)
     const node = it.nodes.get('n0') as Gossip<number>
-    for (const items of [null, 7, [[]], [['a']], [[1, 2]], [['a', 'x']], ['a'], [['b', 3]]]) node.hear('n1', { type: 'gossip', id: 1, items })
+    for (const items of [null, 7, [[]], [['a']], [[1, 2]], [['a', 'x']], ['a'], [['b', 3]]])
+      node.hear('n1', { type: 'gossip', id: 1, items })
     expect(node.values()).toEqual([3])
     expect(it.inFlight.filter(({ body }) => body.type === 'gossip_ok')).toHaveLength(6)
   })

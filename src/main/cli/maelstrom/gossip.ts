@@ -1,7 +1,8 @@
 /**
- * Spreads a map to all nodes over a network that loses messages: state-based replication with deltas (Almeida, Shoker and Baquero,
- * "Delta state replicated data types", 2018). Two values of one key are joined, and a join is commutative, associative and idempotent,
- * so neither order nor repetition matters. What a peer has not acknowledged is sent to it again until it has.
+ * Spreads a map to all nodes over a network that loses messages: state-based replication with deltas (Almeida, Shoker
+ * and Baquero, "Delta state replicated data types", 2018). Two values of one key are joined, and a join is commutative,
+ * associative and idempotent, so neither order nor repetition matters. What a peer has not acknowledged is sent to it
+ * again until it has.
  */
 import type { Body, Json } from './message'
 import type { Host } from './workload'
@@ -25,8 +26,9 @@ interface Peer {
   /** Keys whose present value it may lack. */
   readonly missing: Set<string>
   /**
-   * The message it has not answered yet, sent again as it is: where an answer takes longer than a repetition, each of another number
-   * would be taken for the answer to an older message, and the peer would never get beyond the first items.
+   * The message it has not answered yet, sent again as it is: where an answer takes longer than a repetition, each of
+   * another number would be taken for the answer to an older message, and the peer would never get beyond the first
+   * items.
    */
   sent: { readonly id: number; readonly items: readonly (readonly [string, Json])[]; atMs: number } | null
 }
@@ -42,7 +44,9 @@ export class Gossip<Value extends Json> {
     this.#host = host
     this.#lattice = lattice
     this.setPeers(host.nodeIds)
-    host.every(CHECK_MS, () => { for (const id of this.#peers.keys()) this.#tell(id) })
+    host.every(CHECK_MS, () => {
+      for (const id of this.#peers.keys()) this.#tell(id)
+    })
   }
 
   values(): Value[] {
@@ -90,7 +94,8 @@ export class Gossip<Value extends Json> {
       if (value === null) continue
       if (this.#join(key, value)) learned.push(key)
       // It has what it tells, which may be all there is.
-      if (this.#lattice.join(value, this.#values.get(key) as Value) === value) this.#peers.get(from)?.missing.delete(key)
+      if (this.#lattice.join(value, this.#values.get(key) as Value) === value)
+        this.#peers.get(from)?.missing.delete(key)
     }
     this.#host.send(from, { type: 'gossip_ok', id })
     for (const [peerId, peer] of this.#peers) {

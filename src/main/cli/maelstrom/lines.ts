@@ -5,7 +5,10 @@ import { StringDecoder } from 'node:string_decoder'
 export const LINE_CHARACTERS_MAX = 64 * 1024 * 1024
 
 /** Resolves at the end of the stream, whose last line may lack its end; false where a line was too long. */
-export async function readLines(stream: AsyncIterable<Buffer | string>, onLine: (line: string) => void): Promise<boolean> {
+export async function readLines(
+  stream: AsyncIterable<Buffer | string>,
+  onLine: (line: string) => void,
+): Promise<boolean> {
   const decoder = new StringDecoder('utf8')
   let begun: string[] = []
   let length = 0

@@ -15,7 +15,10 @@ export class MemoryLog implements Storage {
       this.#records.push({ type, payload: payload.slice() })
       this.#bytes += payload.length
     }
-    if (this.#waiting.push(done) === 1) setImmediate(() => { this.#complete() })
+    if (this.#waiting.push(done) === 1)
+      setImmediate(() => {
+        this.#complete()
+      })
     return records.map((_, i) => from + i)
   }
 

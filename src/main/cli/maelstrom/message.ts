@@ -1,8 +1,14 @@
-/** Messages of the Maelstrom protocol: one JSON object on a line, with a source, a destination and a body. Parsing is total. */
+/**
+ * Messages of the Maelstrom protocol: one JSON object on a line, with a source, a destination and a body. Parsing is
+ * total.
+ */
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
-export interface Body { readonly type: string; readonly [key: string]: Json }
+export interface Body {
+  readonly type: string
+  readonly [key: string]: Json
+}
 
 export interface Message {
   readonly src: string
@@ -10,19 +16,35 @@ export interface Message {
   readonly body: Body
 }
 
-/** The workbench's own numbers. All but `timeout` and `crash` promise that the operation did not take place and never will. */
+/**
+ * The workbench's own numbers. All but `timeout` and `crash` promise that the operation did not take place and never
+ * will.
+ */
 export const ERROR_CODES = {
-  timeout: 0, notSupported: 10, temporarilyUnavailable: 11, malformedRequest: 12, crash: 13, keyDoesNotExist: 20, preconditionFailed: 22,
+  timeout: 0,
+  notSupported: 10,
+  temporarilyUnavailable: 11,
+  malformedRequest: 12,
+  crash: 13,
+  keyDoesNotExist: 20,
+  preconditionFailed: 22,
 } as const
 
-export const errorBody = (code: keyof typeof ERROR_CODES, text: string): Body => ({ type: 'error', code: ERROR_CODES[code], text })
+export const errorBody = (code: keyof typeof ERROR_CODES, text: string): Body => ({
+  type: 'error',
+  code: ERROR_CODES[code],
+  text,
+})
 
-const isObject = (value: Json | undefined): value is { readonly [key: string]: Json } => typeof value === 'object' && value !== null && !Array.isArray(value)
+const isObject = (value: Json | undefined): value is { readonly [key: string]: Json } =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** What walks a value calls itself for each level of it, and must not run out of stack. */
 const NESTING_MAX = 256
 const isShallow = (value: Json, levels = NESTING_MAX): boolean =>
-  typeof value !== 'object' || value === null || (levels > 0 && Object.values(value).every((each: Json) => isShallow(each, levels - 1)))
+  typeof value !== 'object' ||
+  value === null ||
+  (levels > 0 && Object.values(value).every((each: Json) => isShallow(each, levels - 1)))
 
 /** Null where the line is no message. */
 export function parseMessage(line: string): Message | null {
@@ -34,7 +56,8 @@ export function parseMessage(line: string): Message | null {
   }
   if (!isObject(read) || !isShallow(read)) return null
   const { src, dest, body } = read
-  if (typeof src !== 'string' || typeof dest !== 'string' || !isObject(body) || typeof body['type'] !== 'string') return null
+  if (typeof src !== 'string' || typeof dest !== 'string' || !isObject(body) || typeof body['type'] !== 'string')
+    return null
   return { src, dest, body: body as Body }
 }
 
@@ -46,7 +69,11 @@ export function stringsOf(value: Json | undefined): readonly string[] | null {
 export function canonicalJson(value: Json): string {
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`
   if (!isObject(value)) return JSON.stringify(value)
-  return `{${Object.keys(value).sort().map((key) => `${JSON.stringify(key)}:${canonicalJson(value[key] as Json)}`).join(',')}}`
+  return `{${Object.keys(value)
+    .sort()
+    .map((key) => `${JSON.stringify(key)}:${canonicalJson(value[key] as Json)}`)
+    .join(',')}}`
 }
 
-export const objectOf = (value: Json | undefined): { readonly [key: string]: Json } | null => (isObject(value) ? value : null)
+export const objectOf = (value: Json | undefined): { readonly [key: string]: Json } | null =>
+  isObject(value) ? value : null

@@ -5,16 +5,30 @@ import { openBroadcast, openGrowOnlySet } from './sets'
 import type { OpenWorkload } from './workload'
 
 const nodes: MaelstromNode[] = []
-afterEach(() => { for (const node of nodes.splice(0)) node.stop() })
+afterEach(() => {
+  for (const node of nodes.splice(0)) node.stop()
+})
 
 /** A node, and what it wrote since it was last asked. */
-function started(open: OpenWorkload): { readonly ask: (body: Body, dest?: string) => Json; readonly line: (text: string) => void; readonly written: { dest: string; body: Body }[] } {
+function started(open: OpenWorkload): {
+  readonly ask: (body: Body, dest?: string) => Json
+  readonly line: (text: string) => void
+  readonly written: { dest: string; body: Body }[]
+} {
   const written: { src: string; dest: string; body: Body }[] = []
-  const node = new MaelstromNode({ open, writeLine: (line) => void written.push(JSON.parse(line) as (typeof written)[number]), log: () => undefined, nowMs: () => 0 })
+  const node = new MaelstromNode({
+    open,
+    writeLine: (line) => void written.push(JSON.parse(line) as (typeof written)[number]),
+    log: () => undefined,
+    nowMs: () => 0,
+  })
   nodes.push(node)
   let asked = 0
   return {
-    written, line: (text) => { node.line(text) },
+    written,
+    line: (text) => {
+      node.line(text)
+    },
     ask: (body, dest = 'n1') => {
       node.line(JSON.stringify({ src: 'c1', dest, body: { ...body, msg_id: ++asked } }))
       const answer = written.find((message) => message.dest === 'c1' && message.body['in_reply_to'] === asked)
@@ -44,7 +58,9 @@ describe('a node', () => {
     const { ask, line, written } = started(openGrowOnlySet)
     ask(init('n1'))
     const before = written.length
-    line(`{"src":"c1","dest":"n1","body":{"type":"add","msg_id":7,"element":${'['.repeat(100_000)}${']'.repeat(100_000)}}}`)
+    line(
+      `{"src":"c1","dest":"n1","body":{"type":"add","msg_id":7,"element":${'['.repeat(100_000)}${']'.repeat(100_000)}}}`,
+    )
     expect(written).toHaveLength(before)
     expect(ask({ type: 'read' })).toMatchObject({ value: [] })
   })
@@ -52,7 +68,11 @@ describe('a node', () => {
   it('declines an element so long that its peers could not read a line with it', () => {
     const { ask } = started(openGrowOnlySet)
     ask(init('n1'))
-    expect(ask({ type: 'add', element: 'x'.repeat(256 * 1024) })).toMatchObject({ type: 'error', code: 12, text: expect.stringContaining('262144') as string })
+    expect(ask({ type: 'add', element: 'x'.repeat(256 * 1024) })).toMatchObject({
+      type: 'error',
+      code: 12,
+      text: expect.stringContaining('262144') as string,
+    })
     expect(ask({ type: 'read' })).toMatchObject({ value: [] })
   })
 })

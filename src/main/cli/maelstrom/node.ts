@@ -1,5 +1,6 @@
 /**
- * One node on the workbench: it is told who it is and who the others are (init), then answers clients and talks with the other nodes.
+ * One node on the workbench: it is told who it is and who the others are (init), then answers clients and talks with
+ * the other nodes.
  */
 import { errorBody, parseMessage, stringsOf, type Body, type Message } from './message'
 import type { OpenWorkload, Workload } from './workload'
@@ -45,17 +46,28 @@ export class MaelstromNode {
   #init(message: Message): void {
     const { node_id: nodeId, node_ids: ids } = message.body
     const nodeIds = stringsOf(ids)
-    if (typeof nodeId !== 'string' || nodeIds === null || !nodeIds.includes(nodeId) || new Set(nodeIds).size < nodeIds.length) {
+    if (
+      typeof nodeId !== 'string' ||
+      nodeIds === null ||
+      !nodeIds.includes(nodeId) ||
+      new Set(nodeIds).size < nodeIds.length
+    ) {
       if (this.#workload === null) this.#nodeId = message.dest
-      this.#answer(message, errorBody('malformedRequest', 'init names a node_id that is one of node_ids, each named once.'))
+      this.#answer(
+        message,
+        errorBody('malformedRequest', 'init names a node_id that is one of node_ids, each named once.'),
+      )
       return
     }
     if (this.#workload === null) {
       this.#nodeId = nodeId
       this.#nodeIds = nodeIds
       this.#workload = this.#options.open({
-        nodeId, nodeIds,
-        send: (to, body) => { this.#write(to, body) },
+        nodeId,
+        nodeIds,
+        send: (to, body) => {
+          this.#write(to, body)
+        },
         log: this.#options.log,
         nowMs: this.#options.nowMs,
         every: (periodMs, run) => void this.#timers.add(setInterval(run, periodMs)),
@@ -83,7 +95,8 @@ export class MaelstromNode {
   #answer(request: Message, body: Body): void {
     const { msg_id: asked } = request.body
     // Without an id nobody waits for an answer.
-    if (typeof asked === 'number') this.#write(request.src, { ...body, msg_id: this.#nextMessage++, in_reply_to: asked })
+    if (typeof asked === 'number')
+      this.#write(request.src, { ...body, msg_id: this.#nextMessage++, in_reply_to: asked })
   }
 
   #write(dest: string, body: Body): void {

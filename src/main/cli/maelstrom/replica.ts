@@ -34,22 +34,39 @@ export class Replica {
   constructor(host: Host, { protocol, electionMs }: ReplicaOptions) {
     const tickMs = Math.max(1, Math.round(electionMs / ELECTION_TICKS))
     const opened = Driver.open({
-      protocol: MACHINES[protocol](), groupId: 'maelstrom', nodeId: host.nodeId,
+      protocol: MACHINES[protocol](),
+      groupId: 'maelstrom',
+      nodeId: host.nodeId,
       members: host.nodeIds.map((id) => ({ id, name: id, address: id, voter: true })),
       timing: { tickMs, electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS },
-      random: seededRandom(randomInt(2 ** 32)), storage: new MemoryLog(), stateMachine: new ReplicatedMachine(), recovered: [],
+      random: seededRandom(randomInt(2 ** 32)),
+      storage: new MemoryLog(),
+      stateMachine: new ReplicatedMachine(),
+      recovered: [],
       transport: {
-        send: (to, frame, kind) => { host.send(to, { type: FRAME, kind: kind ?? '', data: Buffer.from(frame.buffer, frame.byteOffset, frame.length).toString('base64') }) },
+        send: (to, frame, kind) => {
+          host.send(to, {
+            type: FRAME,
+            kind: kind ?? '',
+            data: Buffer.from(frame.buffer, frame.byteOffset, frame.length).toString('base64'),
+          })
+        },
         statistics: () => [],
       },
-      requestFlush: () => { setImmediate(() => { this.driver.flush() }) },
+      requestFlush: () => {
+        setImmediate(() => {
+          this.driver.flush()
+        })
+      },
       onEvent: (event) => {
         if (event.kind === 'role-changed') host.log(`${host.nodeId} is ${event.role} in ${event.term}: ${event.why}`)
       },
     })
     assert(opened.ok, 'a new node finds nothing that could be damaged')
     this.driver = opened.value
-    host.every(tickMs, () => { this.driver.tick() })
+    host.every(tickMs, () => {
+      this.driver.tick()
+    })
   }
 
   hear(from: string, { type, data }: Body): void {

@@ -8,17 +8,19 @@ type Element = readonly [Json]
 
 const ELEMENT_CHARACTERS_MAX = 256 * 1024
 
-const openSet = (host: Host): Gossip<Element> => new Gossip<Element>(host, {
-  parse: (raw) => (Array.isArray(raw) && raw.length === 1 ? raw as unknown as Element : null),
-  join: (old) => old,
-})
+const openSet = (host: Host): Gossip<Element> =>
+  new Gossip<Element>(host, {
+    parse: (raw) => (Array.isArray(raw) && raw.length === 1 ? (raw as unknown as Element) : null),
+    join: (old) => old,
+  })
 
 const elements = (set: Gossip<Element>): Json[] => set.values().map(([element]) => element)
 
 function add(set: Gossip<Element>, element: Json | undefined, done: Body): Body {
   if (element === undefined) return errorBody('malformedRequest', 'There is nothing to add.')
   const key = canonicalJson(element)
-  if (key.length > ELEMENT_CHARACTERS_MAX) return errorBody('malformedRequest', `An element is at most ${ELEMENT_CHARACTERS_MAX} characters of JSON.`)
+  if (key.length > ELEMENT_CHARACTERS_MAX)
+    return errorBody('malformedRequest', `An element is at most ${ELEMENT_CHARACTERS_MAX} characters of JSON.`)
   set.set(key, [element])
   return done
 }
@@ -32,7 +34,9 @@ export const openGrowOnlySet: OpenWorkload = (host) => {
       else return false
       return true
     },
-    hear: (from, body) => { set.hear(from, body) },
+    hear: (from, body) => {
+      set.hear(from, body)
+    },
     stop: () => undefined,
   }
 }
@@ -57,7 +61,9 @@ export const openBroadcast: OpenWorkload = (host) => {
       else return false
       return true
     },
-    hear: (from, body) => { set.hear(from, body) },
+    hear: (from, body) => {
+      set.hear(from, body)
+    },
     stop: () => undefined,
   }
 }

@@ -19,8 +19,20 @@ class Script {
 
   constructor() {
     this.client = new StoreClient(
-      { nodeId: 'n1', nodeIds: ['n1'], send: () => undefined, log: () => undefined, nowMs: () => this.#nowMs, every: (_ms, run) => { this.#check = run } },
-      { propose: (command, done) => void this.proposals.push({ command, done }), read: (_query, done) => void this.reads.push(done) },
+      {
+        nodeId: 'n1',
+        nodeIds: ['n1'],
+        send: () => undefined,
+        log: () => undefined,
+        nowMs: () => this.#nowMs,
+        every: (_ms, run) => {
+          this.#check = run
+        },
+      },
+      {
+        propose: (command, done) => void this.proposals.push({ command, done }),
+        read: (_query, done) => void this.reads.push(done),
+      },
       TIMEOUT_MS,
     )
   }
@@ -79,12 +91,15 @@ describe('the client of the store', () => {
 
   it.each([
     ['is still under way', (it: Script) => it.pass(TIMEOUT_MS)],
-    ['was not told and then refused', (it: Script) => {
-      it.refuse({ kind: 'unknown', why: 'timed-out' })
-      it.pass(40)
-      it.refuse({ kind: 'busy' })
-      it.pass(TIMEOUT_MS)
-    }],
+    [
+      'was not told and then refused',
+      (it: Script) => {
+        it.refuse({ kind: 'unknown', why: 'timed-out' })
+        it.pass(40)
+        it.refuse({ kind: 'busy' })
+        it.pass(TIMEOUT_MS)
+      },
+    ],
   ])('does not say so of one whose fate %s', (_what, happen) => {
     const it = Script.ready()
     it.add()
@@ -117,10 +132,14 @@ describe('the client of the store', () => {
   it('ends what follows from a request by the deadline of that request', () => {
     const it = Script.ready()
     const deadlineMs = it.client.deadlineMs()
-    it.client.write(add, (outcome) => {
-      it.outcomes.push(outcome)
-      it.client.read({ kind: 'get', key: 'x' }, (later) => it.outcomes.push(later), deadlineMs)
-    }, deadlineMs)
+    it.client.write(
+      add,
+      (outcome) => {
+        it.outcomes.push(outcome)
+        it.client.read({ kind: 'get', key: 'x' }, (later) => it.outcomes.push(later), deadlineMs)
+      },
+      deadlineMs,
+    )
     it.pass(TIMEOUT_MS / 2)
     it.apply()
     it.pass(TIMEOUT_MS / 2)
@@ -129,7 +148,9 @@ describe('the client of the store', () => {
 
   it('asks again for a read that was dropped, until its time is over', () => {
     const it = new Script()
-    const read = (): void => { it.client.read({ kind: 'get', key: 'x' }, (outcome) => it.outcomes.push(outcome)) }
+    const read = (): void => {
+      it.client.read({ kind: 'get', key: 'x' }, (outcome) => it.outcomes.push(outcome))
+    }
     read()
     it.reads.shift()?.({ kind: 'dropped', why: 'leadership-lost' })
     it.pass(40)

@@ -1,10 +1,17 @@
 /**
- * A node's own client of the replicated store: one session, so that a command whose answer was lost is sent again and applied once.
- * Everything it is asked ends by its deadline.
+ * A node's own client of the replicated store: one session, so that a command whose answer was lost is sent again and
+ * applied once. Everything it is asked ends by its deadline.
  */
 import { randomBytes } from 'node:crypto'
 import { assert } from '../../../core/base'
-import { decodeReply, encodeCommand, encodeQuery, type Operation, type Query, type Reply } from '../../../core/statemachine'
+import {
+  decodeReply,
+  encodeCommand,
+  encodeQuery,
+  type Operation,
+  type Query,
+  type Reply,
+} from '../../../core/statemachine'
 import type { Driver, ProposalOutcome, ReadOutcome } from '../../../runtime/driver'
 import type { Host } from './workload'
 
@@ -57,7 +64,9 @@ export class StoreClient {
     this.#host = host
     this.#driver = driver
     this.#timeoutMs = timeoutMs
-    host.every(CHECK_MS, () => { this.#check() })
+    host.every(CHECK_MS, () => {
+      this.#check()
+    })
   }
 
   /** Until when what is asked now is answered; given again, it holds for all that one request takes. */
@@ -66,7 +75,9 @@ export class StoreClient {
   }
 
   write(operation: Operation, done: Done, deadlineMs = this.deadlineMs()): void {
-    this.#begin(deadlineMs, done, (work) => { this.#propose(work, operation) })
+    this.#begin(deadlineMs, done, (work) => {
+      this.#propose(work, operation)
+    })
   }
 
   /** Linearizable. Never `unknown`. */
@@ -74,7 +85,9 @@ export class StoreClient {
     const payload = encodeQuery(query)
     this.#begin(deadlineMs, done, (work) => {
       work.isUnderWay = true
-      this.#driver.read(payload, (outcome) => { this.#readEnded(work, outcome) })
+      this.#driver.read(payload, (outcome) => {
+        this.#readEnded(work, outcome)
+      })
     })
   }
 
@@ -84,7 +97,14 @@ export class StoreClient {
       return
     }
     const work: Work = {
-      deadlineMs, done, send, retryAtMs: this.#host.nowMs(), isUnderWay: false, isUncertain: false, isDone: false, place: null,
+      deadlineMs,
+      done,
+      send,
+      retryAtMs: this.#host.nowMs(),
+      isUnderWay: false,
+      isUncertain: false,
+      isDone: false,
+      place: null,
     }
     this.#work.add(work)
     work.send(work)
@@ -93,7 +113,10 @@ export class StoreClient {
   #check(): void {
     const nowMs = this.#host.nowMs()
     for (const work of this.#work) {
-      if (nowMs >= work.deadlineMs) this.#end(work, { kind: work.place !== null && (work.isUnderWay || work.isUncertain) ? 'unknown' : 'unavailable' })
+      if (nowMs >= work.deadlineMs)
+        this.#end(work, {
+          kind: work.place !== null && (work.isUnderWay || work.isUncertain) ? 'unknown' : 'unavailable',
+        })
       else if (!work.isUnderWay && nowMs >= work.retryAtMs) work.send(work)
     }
   }
@@ -126,8 +149,16 @@ export class StoreClient {
     const { sequence } = work.place
     const [lowestOutstanding = sequence] = session.outstanding
     work.isUnderWay = true
-    const command = encodeCommand({ kind: 'operate', clientId: session.clientId, sequence, lowestOutstanding, operation })
-    this.#driver.propose(command, (outcome) => { this.#proposalEnded(work, outcome) })
+    const command = encodeCommand({
+      kind: 'operate',
+      clientId: session.clientId,
+      sequence,
+      lowestOutstanding,
+      operation,
+    })
+    this.#driver.propose(command, (outcome) => {
+      this.#proposalEnded(work, outcome)
+    })
   }
 
   #proposalEnded(work: Work, outcome: ProposalOutcome): void {
@@ -140,7 +171,8 @@ export class StoreClient {
 
   #applied(work: Work, reply: Reply | null): void {
     assert(reply !== null, 'the state machine answers with a reply')
-    if (reply.kind === 'already-answered' || reply.kind === 'too-many-outstanding' || reply.kind === 'malformed') return this.#end(work, { kind: 'unknown' })
+    if (reply.kind === 'already-answered' || reply.kind === 'too-many-outstanding' || reply.kind === 'malformed')
+      return this.#end(work, { kind: 'unknown' })
     if (reply.kind !== 'session-expired') return this.#end(work, { kind: 'reply', reply })
     if (this.#session === work.place?.session) this.#session = null
     if (work.isUncertain) return this.#end(work, { kind: 'unknown' })
@@ -162,7 +194,8 @@ export class StoreClient {
     const clientId = randomBytes(8).toString('hex')
     this.#driver.propose(encodeCommand({ kind: 'open-session', clientId }), (outcome) => {
       this.#isOpening = false
-      if (outcome.kind === 'applied' && decodeReply(outcome.reply)?.kind === 'done') this.#session = { clientId, nextSequence: 1, outstanding: new Set() }
+      if (outcome.kind === 'applied' && decodeReply(outcome.reply)?.kind === 'done')
+        this.#session = { clientId, nextSequence: 1, outstanding: new Set() }
     })
   }
 }

@@ -17,7 +17,8 @@ export interface Host {
 
 export interface Workload {
   /**
-   * A request of a client: `answer` is called at most once, now or later. False where this workload has no such request.
+   * A request of a client: `answer` is called at most once, now or later. False where this workload has no such
+   * request.
    */
   request(body: Body, answer: (reply: Body) => void): boolean
   /** A message of another node. */

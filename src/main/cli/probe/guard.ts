@@ -1,6 +1,7 @@
 /**
- * A console undoes the faults of a probe whose command is killed. But for a cluster on other hosts the command may be the console itself. So a second
- * process waits for the command to end, and then opens a console: that starts the members which are down, and restores their links.
+ * A console undoes the faults of a probe whose command is killed. But for a cluster on other hosts the command may be
+ * the console itself. So a second process waits for the command to end, and then opens a console: that starts the
+ * members which are down, and restores their links.
  */
 import { spawn } from 'node:child_process'
 import { text } from 'node:stream/consumers'
@@ -13,7 +14,11 @@ export const GUARD_FLAG = '--guard'
 
 /** Returns the function that dismisses the guard. */
 export function startGuard(dataDirectory: string): () => void {
-  const child = spawn(process.execPath, asCommand(['probe', GUARD_FLAG, '--data', dataDirectory]), { detached: true, stdio: ['pipe', 'ignore', 'ignore'], windowsHide: true })
+  const child = spawn(process.execPath, asCommand(['probe', GUARD_FLAG, '--data', dataDirectory]), {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+    windowsHide: true,
+  })
   // Without a guard, the next console does the same.
   child.on('error', () => undefined)
   return () => void child.kill('SIGKILL')

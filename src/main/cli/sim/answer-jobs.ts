@@ -1,6 +1,16 @@
 /** One thread of a campaign: takes jobs and carries them out. */
 import { parentPort, workerData } from 'node:worker_threads'
-import { aimingAt, drawPlan, drawShardPlan, explain, isShardProfile, runSeed, shrink, shrinkShards, Simulation } from '../../../sim'
+import {
+  aimingAt,
+  drawPlan,
+  drawShardPlan,
+  explain,
+  isShardProfile,
+  runSeed,
+  shrink,
+  shrinkShards,
+  Simulation,
+} from '../../../sim'
 import type { Answer, Job } from './jobs'
 
 type Plant = (id: string | null) => void
@@ -8,7 +18,9 @@ type Plant = (id: string | null) => void
 /** Set by the command: end after the present seed. */
 const stop = new Int32Array(workerData as SharedArrayBuffer)
 const isStopped = (): boolean => Atomics.load(stop, 0) !== 0
-const say = (answer: Answer): void => { parentPort?.postMessage(answer) }
+const say = (answer: Answer): void => {
+  parentPort?.postMessage(answer)
+}
 
 /** Time of this thread on its core where Node can tell, so that other work on the machine does not count. */
 function coreMs(): number {
@@ -28,7 +40,8 @@ function seeds(job: Extract<Job, { kind: 'seeds' }>): void {
 }
 
 function shrinkOne(job: Extract<Job, { kind: 'shrink' }>): void {
-  if (isShardProfile(job.profile)) return say({ kind: 'shrunk', shrunk: shrinkShards(drawShardPlan(job.profile, job.seed), job.runsMax) })
+  if (isShardProfile(job.profile))
+    return say({ kind: 'shrunk', shrunk: shrinkShards(drawShardPlan(job.profile, job.seed), job.runsMax) })
   const plan = drawPlan(job.protocol, job.seed, job.profile === null ? {} : { profile: job.profile })
   const { violation } = new Simulation(plan).run()
   if (violation === null) {
@@ -59,8 +72,10 @@ function planted({ bug, seedsMax }: Extract<Job, { kind: 'planted' }>, plant: Pl
 
 function carryOut(job: Job, plant: Plant | null): void {
   switch (job.kind) {
-    case 'seeds': return seeds(job)
-    case 'shrink': return shrinkOne(job)
+    case 'seeds':
+      return seeds(job)
+    case 'shrink':
+      return shrinkOne(job)
     case 'planted': {
       if (plant === null) throw new Error('This build has no planted bugs.')
       return planted(job, plant)

@@ -4,9 +4,17 @@ import { simCommand } from './command'
 
 async function run(...args: readonly string[]): Promise<Outcome> {
   const outcomes: Outcome[] = []
-  const command = simCommand({
-    workerFile: 'there is none', write: { out: () => undefined, err: () => undefined }, isTerminal: false, stop: () => AbortSignal.abort(), planted: null, regressions: null,
-  }, (outcome) => outcomes.push(outcome))
+  const command = simCommand(
+    {
+      workerFile: 'there is none',
+      write: { out: () => undefined, err: () => undefined },
+      isTerminal: false,
+      stop: () => AbortSignal.abort(),
+      planted: null,
+      regressions: null,
+    },
+    (outcome) => outcomes.push(outcome),
+  )
   await command.parseAsync(args, { from: 'user' })
   const [outcome] = outcomes
   if (outcome === undefined || outcomes.length > 1) throw new Error('a command ends once')
@@ -26,7 +34,10 @@ describe('quorate sim', () => {
   })
 
   it('is not clean where it was stopped before anything was run', async () => {
-    expect(await run('--seeds', '3')).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('stopped before the first seed') as string })
+    expect(await run('--seeds', '3')).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining('stopped before the first seed') as string,
+    })
     const { exitCode, stdout = '' } = await run('--seeds', '3', '--json')
     expect([exitCode, JSON.parse(stdout)]).toMatchObject([1, { seeds: 0, violations: [] }])
   })
@@ -34,7 +45,10 @@ describe('quorate sim', () => {
 
 describe('quorate sim --nightly', () => {
   it('has a list of its own, and takes no profile', async () => {
-    expect(await run('--nightly', '--profile', 'disk')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--nightly has a list of its own') as string })
+    expect(await run('--nightly', '--profile', 'disk')).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining('--nightly has a list of its own') as string,
+    })
     expect(await run('--nightly', '--seeds', '0')).toMatchObject({ exitCode: 2 })
   })
 

@@ -15,8 +15,21 @@ export interface PlantedBug {
 }
 
 export type Job =
-  | { readonly kind: 'seeds'; readonly protocol: ProtocolName; readonly from: number; readonly count: number; readonly verifyEvery: number; readonly profile: Aim | null }
-  | { readonly kind: 'shrink'; readonly protocol: ProtocolName; readonly seed: number; readonly profile: Aim | null; readonly runsMax: number }
+  | {
+      readonly kind: 'seeds'
+      readonly protocol: ProtocolName
+      readonly from: number
+      readonly count: number
+      readonly verifyEvery: number
+      readonly profile: Aim | null
+    }
+  | {
+      readonly kind: 'shrink'
+      readonly protocol: ProtocolName
+      readonly seed: number
+      readonly profile: Aim | null
+      readonly runsMax: number
+    }
   | { readonly kind: 'planted'; readonly bug: PlantedBug; readonly seedsMax: number }
 
 export interface Shrunk {

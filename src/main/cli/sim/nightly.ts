@@ -35,14 +35,20 @@ export interface NightlyHost extends SimHost {
   readonly onCampaign: (run: Omit<NightlyRun, 'shrunk'>) => void
 }
 
-export const isClean = ({ joint }: NightlyReport): boolean => joint.violations.length === 0 && joint.coverage.missing.length === 0
+export const isClean = ({ joint }: NightlyReport): boolean =>
+  joint.violations.length === 0 && joint.coverage.missing.length === 0
 
-export async function runNightly(options: NightlyOptions, host: NightlyHost, onReport: (report: NightlyReport) => void): Promise<readonly NightlyReport[]> {
+export async function runNightly(
+  options: NightlyOptions,
+  host: NightlyHost,
+  onReport: (report: NightlyReport) => void,
+): Promise<readonly NightlyReport[]> {
   const reports: NightlyReport[] = []
   const endsAtMs = options.secondsMax === null ? null : performance.now() + options.secondsMax * 1000
   let left = options.protocols.reduce((sum, protocol) => sum + nightlyOf(protocol).length, 0)
   // Each gets the same part of the time that is left, so that none is left out.
-  const share = (): number | null => (endsAtMs === null ? null : Math.max(0, endsAtMs - performance.now()) / 1000 / left--)
+  const share = (): number | null =>
+    endsAtMs === null ? null : Math.max(0, endsAtMs - performance.now()) / 1000 / left--
   for (const protocol of options.protocols) {
     if (host.stop.aborted) break
     const report = await runList(protocol, options, host, share)
@@ -52,7 +58,12 @@ export async function runNightly(options: NightlyOptions, host: NightlyHost, onR
   return reports
 }
 
-async function runList(protocol: ProtocolName, options: NightlyOptions, host: NightlyHost, share: () => number | null): Promise<NightlyReport> {
+async function runList(
+  protocol: ProtocolName,
+  options: NightlyOptions,
+  host: NightlyHost,
+  share: () => number | null,
+): Promise<NightlyReport> {
   const joint = new CampaignSummary(protocol)
   const begun = performance.now()
   const runs: NightlyRun[] = []
@@ -63,15 +74,30 @@ async function runList(protocol: ProtocolName, options: NightlyOptions, host: Ni
     if (host.stop.aborted) break
     const { report, shrunk } = await runCampaign(
       { ...options, protocol, profile, seeds: Math.min(seeds, options.seedsMax ?? seeds), secondsMax: share() },
-      { ...host, progress: (text) => { host.progress(`${protocol}, ${name} (${at + 1} of ${list.length}): ${text}, ${joint.missing().length} cells and deeds empty`) } },
+      {
+        ...host,
+        progress: (text) => {
+          host.progress(
+            `${protocol}, ${name} (${at + 1} of ${list.length}): ${text}, ${joint.missing().length} cells and deeds empty`,
+          )
+        },
+      },
       (outcome) => {
         joint.add(outcome)
         if (fullAfterSeeds === null && joint.missing().length === 0) fullAfterSeeds = joint.seeds
       },
-      (ended) => { host.onCampaign({ name, profile, seeds, report: ended }) },
+      (ended) => {
+        host.onCampaign({ name, profile, seeds, report: ended })
+      },
     )
     coreSeconds += report.coreSeconds
     runs.push({ name, profile, seeds, report, shrunk })
   }
-  return { protocol, runs, joint: joint.report(performance.now() - begun, coreSeconds * 1000), fewest: joint.fewest(), fullAfterSeeds }
+  return {
+    protocol,
+    runs,
+    joint: joint.report(performance.now() - begun, coreSeconds * 1000),
+    fewest: joint.fewest(),
+    fullAfterSeeds,
+  }
 }

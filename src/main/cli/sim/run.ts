@@ -43,18 +43,29 @@ export interface CampaignResult {
   readonly shrunk: Shrinking
 }
 
-export const jobsOf = (asked: number | null): number => Math.max(1, Math.min(asked ?? 2, SIM_LIMITS.jobsMax, Math.max(1, availableParallelism())))
+export const jobsOf = (asked: number | null): number =>
+  Math.max(1, Math.min(asked ?? 2, SIM_LIMITS.jobsMax, Math.max(1, availableParallelism())))
 
 function* seedJobs(options: SimOptions): Generator<Job> {
   const { protocol, seed, seeds, profile } = options
   const verifyEvery = options.isVerifying ? 1 : SIM_LIMITS.verifyEvery
   for (let from = seed; from < seed + seeds; from += SIM_LIMITS.seedsPerJob) {
-    yield { kind: 'seeds', protocol, profile, from, count: Math.min(SIM_LIMITS.seedsPerJob, seed + seeds - from), verifyEvery }
+    yield {
+      kind: 'seeds',
+      protocol,
+      profile,
+      from,
+      count: Math.min(SIM_LIMITS.seedsPerJob, seed + seeds - from),
+      verifyEvery,
+    }
   }
 }
 
 export async function runCampaign(
-  options: SimOptions, host: SimHost, onOutcome: (outcome: SeedOutcome) => void = () => undefined, onEnd?: (report: CampaignReport) => void,
+  options: SimOptions,
+  host: SimHost,
+  onOutcome: (outcome: SeedOutcome) => void = () => undefined,
+  onEnd?: (report: CampaignReport) => void,
 ): Promise<CampaignResult> {
   const summary = new CampaignSummary(options.protocol, options.profile)
   const jobs = seedJobs(options)
@@ -62,8 +73,10 @@ export async function runCampaign(
   let coreMs = 0
   const isOver = (): boolean => options.secondsMax !== null && performance.now() - begun > options.secondsMax * 1000
   await runPool({
-    workerFile: host.workerFile, jobs: options.jobs, stop: host.stop,
-    next: () => (isOver() ? null : (jobs.next().value ?? null) as Job | null),
+    workerFile: host.workerFile,
+    jobs: options.jobs,
+    stop: host.stop,
+    next: () => (isOver() ? null : ((jobs.next().value ?? null) as Job | null)),
     onAnswer: (answer) => {
       if (answer.kind === 'broke') throw new Error(answer.message)
       if (answer.kind !== 'seed') return
@@ -76,7 +89,8 @@ export async function runCampaign(
   const report = summary.report(performance.now() - begun, coreMs)
   onEnd?.(report)
   const first = report.violations[0] ?? (options.profile === 'three-phase' ? report.mixedOutcomes?.[0] : undefined)
-  if (first === undefined || !options.isShrinking || first.invariant === 'Determinism' || host.stop.aborted) return { report, shrunk: null }
+  if (first === undefined || !options.isShrinking || first.invariant === 'Determinism' || host.stop.aborted)
+    return { report, shrunk: null }
   host.progress(`shrinking seed ${first.seed}`)
   return { report, shrunk: await shrinkOne(options, first.seed, host) }
 }
@@ -85,7 +99,9 @@ async function shrinkOne({ protocol, profile }: SimOptions, seed: number, host: 
   let shrunk: Shrinking = null
   let job: Job | null = { kind: 'shrink', protocol, seed, profile, runsMax: SIM_LIMITS.shrinkRunsMax }
   await runPool({
-    workerFile: host.workerFile, jobs: 1, stop: host.stop,
+    workerFile: host.workerFile,
+    jobs: 1,
+    stop: host.stop,
     next: () => {
       const next = job
       job = null
@@ -107,12 +123,17 @@ export interface PlantedReport {
 }
 
 export async function runPlanted(
-  bugs: readonly PlantedBug[], jobs: number, host: SimHost, onOutcome: (outcome: PlantedOutcome) => void,
+  bugs: readonly PlantedBug[],
+  jobs: number,
+  host: SimHost,
+  onOutcome: (outcome: PlantedOutcome) => void,
 ): Promise<PlantedReport> {
   const outcomes = new Map<string, PlantedOutcome>()
   const left = [...bugs]
   await runPool({
-    workerFile: host.workerFile, jobs, stop: host.stop,
+    workerFile: host.workerFile,
+    jobs,
+    stop: host.stop,
     next: () => {
       const bug = left.shift()
       return bug === undefined ? null : { kind: 'planted', bug, seedsMax: SIM_LIMITS.plantedSeedsMax }

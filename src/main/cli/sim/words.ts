@@ -1,14 +1,29 @@
 /** A campaign, a seed and a failure, for people. */
 import { isPackaged } from '../../installed'
 import {
-  drawPlan, drawShardPlan, faultInWords, isShardProfile, possibleCells, shardPlanInWords, storyOf, type Aim, type CampaignReport, type CampaignViolation, type SimulationPlan,
+  drawPlan,
+  drawShardPlan,
+  faultInWords,
+  isShardProfile,
+  possibleCells,
+  shardPlanInWords,
+  storyOf,
+  type Aim,
+  type CampaignReport,
+  type CampaignViolation,
+  type SimulationPlan,
 } from '../../../sim'
 import type { ProtocolName } from '../../../core/machine'
 import type { PlantedOutcome, Shrinking } from './jobs'
 import type { NightlyReport, NightlyRun } from './nightly'
 
 const count = (value: number): string => Math.round(value).toLocaleString('en-US')
-const seconds = (value: number): string => (value >= 3600 ? `${(value / 3600).toFixed(1)} h` : value >= 120 ? `${(value / 60).toFixed(1)} min` : `${value.toFixed(1)} s`)
+const seconds = (value: number): string =>
+  value >= 3600
+    ? `${(value / 3600).toFixed(1)} h`
+    : value >= 120
+      ? `${(value / 60).toFixed(1)} min`
+      : `${value.toFixed(1)} s`
 const share = (value: number): string => `${Math.round(value * 1000) / 10} %`
 const at = (ms: number): string => `${(ms / 1000).toFixed(3).padStart(9)} s`
 
@@ -27,12 +42,17 @@ export function planInWords(plan: SimulationPlan): string {
     `disk        flush ${disk.flushMinMs} ms, mean ${disk.flushMeanMs} ms; sectors of ${disk.sectorBytes} B, ${share(disk.tornShare)} of an unfinished flush stays`,
     `clocks      ${plan.clocks.map((clock) => `${clock.node} ${clock.rate}`).join(', ')}`,
     `workload    ${workload.clients} clients, ${workload.operationsPerSecond} operations a second, ${share(workload.readShare)} reads at ${workload.reads === 'any' ? 'any member' : 'the leader'}; ` +
-      Object.entries(workload.mix).filter(([, weight]) => weight > 0).map(([model, weight]) => `${model} ${weight}`).join(', '),
+      Object.entries(workload.mix)
+        .filter(([, weight]) => weight > 0)
+        .map(([model, weight]) => `${model} ${weight}`)
+        .join(', '),
     `options     snapshots ${options.snapshotAfterEntries === 0 ? 'off' : `every ${options.snapshotAfterEntries} entries`}, reads by ${options.readMode}, forwarding ${options.forwardProposals ? 'on' : 'off'}${options.tentative === true ? ', tentative execution on' : ''}` +
       `${listed(', priorities', options.priorities)}${listed(', limits', options.limits)}`,
   ]
   if (plan.byzantine.length > 0) {
-    lines.push(`liars       ${plan.byzantine.map((each) => (each.kind === 'twins' ? `${each.node} is twins` : `${each.node}: ${each.behaviour}`)).join(', ')}`)
+    lines.push(
+      `liars       ${plan.byzantine.map((each) => (each.kind === 'twins' ? `${each.node} is twins` : `${each.node}: ${each.behaviour}`)).join(', ')}`,
+    )
   }
   return [...lines, ...scheduleInWords(plan)].join('\n')
 }
@@ -69,7 +89,8 @@ export function campaignInWords(report: CampaignReport): string {
   return [
     ...(report.mixedOutcomes ? [] : [...ledger(report), '']),
     `happened    ${deeds.join(' · ')}`,
-    `never       ${coverage.missing.length === 0 ? 'nothing is missing' : coverage.missing.join(' · ')}`, '',
+    `never       ${coverage.missing.length === 0 ? 'nothing is missing' : coverage.missing.join(' · ')}`,
+    '',
     `seeds       ${count(report.seeds)}, ${count(report.verified)} of them run twice and equal byte for byte`,
     `time        ${seconds(report.virtualSeconds)} virtual in ${seconds(report.wallSeconds)}: ${count(report.ratio)} virtual seconds for each second of one core`,
     `messages    ${count(counts.messagesSent)} sent, ${count(counts.messagesDropped)} lost, ${count(counts.messagesDuplicated)} twice, ${count(counts.messagesReordered)} out of order`,
@@ -77,10 +98,16 @@ export function campaignInWords(report: CampaignReport): string {
     `operations  ${count(counts.operationsOk)} done, ${count(counts.operationsFailed)} refused, ${count(counts.operationsUnknown)} unknown`,
     `invariants  ${count(counts.invariantEvaluations)} evaluations`,
     `histories   ${count(verdicts.linearizable)} linearizable, ${count(verdicts.violated)} not, ${count(verdicts.inconclusive)} inconclusive, ${count(verdicts['not-checked'])} not checked`,
-    `hash        ${report.hash}`, '',
-    report.seeds === 0 ? '✗ stopped before the first seed had run' :
-    report.violations.length === 0 ? `✓ clean: nothing was violated in ${count(report.seeds)} seeds` : `✗ ${count(report.violations.length)} of ${count(report.seeds)} seeds violate an invariant`,
-    ...report.violations.slice(0, 20).map((each) => `  seed ${each.seed} (${each.profile}): ${each.invariant}: ${each.message}`),
+    `hash        ${report.hash}`,
+    '',
+    report.seeds === 0
+      ? '✗ stopped before the first seed had run'
+      : report.violations.length === 0
+        ? `✓ clean: nothing was violated in ${count(report.seeds)} seeds`
+        : `✗ ${count(report.violations.length)} of ${count(report.seeds)} seeds violate an invariant`,
+    ...report.violations
+      .slice(0, 20)
+      .map((each) => `  seed ${each.seed} (${each.profile}): ${each.invariant}: ${each.message}`),
     ...(report.violations.length > 20 ? [`  and ${report.violations.length - 20} more`] : []),
   ].join('\n')
 }
@@ -96,43 +123,90 @@ export function nightlyRunInWords({ name, seeds, report }: Omit<NightlyRun, 'shr
 /** One protocol's list: its joint ledger, and a line for each campaign. */
 export function nightlyInWords({ protocol, runs, joint, fewest, fullAfterSeeds }: NightlyReport): string {
   const { missing, deeds } = joint.coverage
-  const violated = runs.flatMap(({ profile, report, shrunk }) => report.violations.slice(0, 1).map((violation) => failureInWords(protocol, violation, profile, shrunk)))
+  const violated = runs.flatMap(({ profile, report, shrunk }) =>
+    report.violations.slice(0, 1).map((violation) => failureInWords(protocol, violation, profile, shrunk)),
+  )
   return [
-    `${protocol}: the ledger over ${runs.length} campaigns`, '', ...ledger(joint), '',
-    `happened    ${Object.entries(deeds).map(([deed, times]) => `${deed} ${count(times)}`).join(' · ')}`,
-    ...runs.map(nightlyRunInWords), '',
-    missing.length === 0 ? `✓ no cell and no deed is empty after ${count(fullAfterSeeds ?? joint.seeds)} seeds; least often: ${fewest.cell}, ${count(fewest.times)} times` : `✗ empty: ${missing.join(' · ')}`,
-    joint.violations.length === 0 ? `✓ clean: nothing was violated in ${count(joint.seeds)} seeds` : `✗ ${count(joint.violations.length)} of ${count(joint.seeds)} seeds violate an invariant`,
+    `${protocol}: the ledger over ${runs.length} campaigns`,
+    '',
+    ...ledger(joint),
+    '',
+    `happened    ${Object.entries(deeds)
+      .map(([deed, times]) => `${deed} ${count(times)}`)
+      .join(' · ')}`,
+    ...runs.map(nightlyRunInWords),
+    '',
+    missing.length === 0
+      ? `✓ no cell and no deed is empty after ${count(fullAfterSeeds ?? joint.seeds)} seeds; least often: ${fewest.cell}, ${count(fewest.times)} times`
+      : `✗ empty: ${missing.join(' · ')}`,
+    joint.violations.length === 0
+      ? `✓ clean: nothing was violated in ${count(joint.seeds)} seeds`
+      : `✗ ${count(joint.violations.length)} of ${count(joint.seeds)} seeds violate an invariant`,
     ...violated,
   ].join('\n')
 }
 
-export function failureInWords(protocol: ProtocolName, violation: CampaignViolation, profile: Aim | null, shrunk: Shrinking): string {
-  return findingInWords(`seed ${violation.seed} violates ${violation.invariant} (${violation.source})`, protocol, violation, profile, shrunk)
+export function failureInWords(
+  protocol: ProtocolName,
+  violation: CampaignViolation,
+  profile: Aim | null,
+  shrunk: Shrinking,
+): string {
+  return findingInWords(
+    `seed ${violation.seed} violates ${violation.invariant} (${violation.source})`,
+    protocol,
+    violation,
+    profile,
+    shrunk,
+  )
 }
 
 /** Returns the first mixed outcome of three-phase commit, or nothing if the campaign had none. */
 export function mixedInWords({ mixedOutcomes = [], seeds }: CampaignReport, shrunk: Shrinking): string {
   const [first] = mixedOutcomes
   if (first === undefined) return ''
-  const head = `In ${count(mixedOutcomes.length)} of ${count(seeds)} seeds three-phase commit had a mixed outcome, as the theory says (Skeen 1981): it is correct only while\n` +
+  const head =
+    `In ${count(mixedOutcomes.length)} of ${count(seeds)} seeds three-phase commit had a mixed outcome, as the theory says (Skeen 1981): it is correct only while\n` +
     `message delays are bounded, and in these plans they were not. This is no violation. The first is seed ${first.seed}:`
   return `${findingInWords(head, 'raft', first, first.profile, shrunk)}\n`
 }
 
-function findingInWords(head: string, protocol: ProtocolName, { seed, message }: CampaignViolation, profile: Aim | null, shrunk: Shrinking): string {
+function findingInWords(
+  head: string,
+  protocol: ProtocolName,
+  { seed, message }: CampaignViolation,
+  profile: Aim | null,
+  shrunk: Shrinking,
+): string {
   const lines = ['', head, `  ${message}`, `  replay: ${replayCommand(protocol, seed, profile)}`]
   if (shrunk === null) return lines.join('\n')
-  if ('story' in shrunk) return [...lines, '', `shrunk in ${shrunk.runs} runs`, ...shardPlanInWords(shrunk.plan), '', 'what leads to it', ...shrunk.story].join('\n')
-  if ('why' in shrunk) return [...lines, '', `It could not be made shorter, since the simulator broke: ${shrunk.why}`].join('\n')
+  if ('story' in shrunk)
+    return [
+      ...lines,
+      '',
+      `shrunk in ${shrunk.runs} runs`,
+      ...shardPlanInWords(shrunk.plan),
+      '',
+      'what leads to it',
+      ...shrunk.story,
+    ].join('\n')
+  if ('why' in shrunk)
+    return [...lines, '', `It could not be made shorter, since the simulator broke: ${shrunk.why}`].join('\n')
   return [
-    ...lines, '', `shrunk in ${shrunk.runs} runs: ${shrunk.steps.join(', ') || 'nothing could be left out'}`, ...scheduleInWords(shrunk.plan), '',
-    'what leads to it', ...shrunk.explanation.events.map((event) => `${at(event.atMs)}  ${event.text}`),
+    ...lines,
+    '',
+    `shrunk in ${shrunk.runs} runs: ${shrunk.steps.join(', ') || 'nothing could be left out'}`,
+    ...scheduleInWords(shrunk.plan),
+    '',
+    'what leads to it',
+    ...shrunk.explanation.events.map((event) => `${at(event.atMs)}  ${event.text}`),
   ].join('\n')
 }
 
 export function plantedInWords({ id, caught, invariant, seeds }: PlantedOutcome): string {
-  return caught ? `✓ ${id.padEnd(44)} ${invariant ?? ''} after ${count(seeds)} seed${seeds === 1 ? '' : 's'}` : `✗ ${id.padEnd(44)} not caught in ${count(seeds)} seeds`
+  return caught
+    ? `✓ ${id.padEnd(44)} ${invariant ?? ''} after ${count(seeds)} seed${seeds === 1 ? '' : 's'}`
+    : `✗ ${id.padEnd(44)} not caught in ${count(seeds)} seeds`
 }
 
 /** Returns what the seed drew. Of a sharded cluster it also tells the story. */

@@ -3,7 +3,20 @@ import { setImmediate } from 'node:timers/promises'
 import { Command } from 'commander'
 import { ok, type Result } from '../../../core/base'
 import { timeline } from '../../../core/checker'
-import { canRunOnProcesses, CHAPTERS, Inquiry, needsProcesses, SCENARIOS, scenarioOf, SEED_MAX, settingsOf, type Half, type Reason, type Scenario, type Verdict } from '../../../theory'
+import {
+  canRunOnProcesses,
+  CHAPTERS,
+  Inquiry,
+  needsProcesses,
+  SCENARIOS,
+  scenarioOf,
+  SEED_MAX,
+  settingsOf,
+  type Half,
+  type Reason,
+  type Scenario,
+  type Verdict,
+} from '../../../theory'
 import { EXIT } from '../exit-codes'
 import type { Finish } from '../fault-command'
 import { failed, inForm, printed, type Outcome } from '../outcome'
@@ -25,7 +38,14 @@ interface Given {
 }
 
 const COLUMNS = 120
-const STOPPED = { asExpected: false, isDone: false, runs: 0, runsMax: 0, sentence: { en: 'The run was stopped before it had a verdict.' }, reason: null }
+const STOPPED = {
+  asExpected: false,
+  isDone: false,
+  runs: 0,
+  runsMax: 0,
+  sentence: { en: 'The run was stopped before it had a verdict.' },
+  reason: null,
+}
 
 const HELP = `
 Examples:
@@ -41,20 +61,36 @@ Exit codes:
   6  the real processes could not be started, or a step failed`
 
 function list(): Outcome {
-  const lines = columns(SCENARIOS.map(({ number, id, title }) => [String(number).padStart(4), id, title.en])).split('\n')
-  const text = SCENARIOS.flatMap(({ chapter }, i) => [...(SCENARIOS[i - 1]?.chapter === chapter ? [] : [CHAPTERS[chapter].en]), lines[i]]).join('\n')
-  return printed(text, EXIT.ok, { scenarios: SCENARIOS.map(({ id, title, chapter }) => ({ id, title: title.en, chapter })) })
+  const lines = columns(SCENARIOS.map(({ number, id, title }) => [String(number).padStart(4), id, title.en])).split(
+    '\n',
+  )
+  const text = SCENARIOS.flatMap(({ chapter }, i) => [
+    ...(SCENARIOS[i - 1]?.chapter === chapter ? [] : [CHAPTERS[chapter].en]),
+    lines[i],
+  ]).join('\n')
+  return printed(text, EXIT.ok, {
+    scenarios: SCENARIOS.map(({ id, title, chapter }) => ({ id, title: title.en, chapter })),
+  })
 }
 
 function unknownScenario(given: string): Outcome {
   const word = given.toLowerCase()
-  const near = SCENARIOS.filter(({ id, number }) => String(number) === word || (word.length > 2 && (id.includes(word) || id.startsWith(word.slice(0, 3)))))
-  const hint = near.length > 0 ? `Try ${near.map(({ id }) => id).join(' or ')}, or see quorate theory list.` : 'See quorate theory list for the ids.'
+  const near = SCENARIOS.filter(
+    ({ id, number }) =>
+      String(number) === word || (word.length > 2 && (id.includes(word) || id.startsWith(word.slice(0, 3)))),
+  )
+  const hint =
+    near.length > 0
+      ? `Try ${near.map(({ id }) => id).join(' or ')}, or see quorate theory list.`
+      : 'See quorate theory list for the ids.'
   return failed({ code: 'usage', message: `There is no scenario "${given}".`, hint })
 }
 
 function reasonInWords(reason: Reason): readonly string[] {
-  if (reason.kind === 'trace') return reason.steps.map(({ atMs, text }) => `${(atMs === null ? '' : `${(atMs / 1_000).toFixed(3)} s`).padStart(9)}  ${text.en}`)
+  if (reason.kind === 'trace')
+    return reason.steps.map(
+      ({ atMs, text }) => `${(atMs === null ? '' : `${(atMs / 1_000).toFixed(3)} s`).padStart(9)}  ${text.en}`,
+    )
   return timeline(reason.operations, reason.operations.find(({ index }) => index === reason.marked) ?? null, COLUMNS)
 }
 
@@ -63,7 +99,8 @@ async function conclude(inquiry: Inquiry, environment: TheoryEnvironment, isJson
   const [stop, show] = [environment.stop(), progressOf(environment, isJson)]
   for (;;) {
     const verdict = inquiry.step()
-    if (!verdict.isDone) show(`No counterexample in ${verdict.runs} of ${verdict.runsMax} runs. Ctrl-C stops the search.`)
+    if (!verdict.isDone)
+      show(`No counterexample in ${verdict.runs} of ${verdict.runsMax} runs. Ctrl-C stops the search.`)
     await setImmediate()
     if (!verdict.isDone && !stop.aborted) continue
     clearProgress(environment, isJson)
@@ -76,8 +113,16 @@ async function conclude(inquiry: Inquiry, environment: TheoryEnvironment, isJson
 function notOnProcesses(scenario: Scenario, half: Half): Outcome {
   const others = SCENARIOS.filter((each) => each.real !== undefined).map(({ id }) => id)
   return scenario.real === undefined
-    ? failed({ code: 'usage', message: `The scenario ${scenario.id} does not run on real processes.`, hint: `Leave out --real, or choose one of ${others.join(', ')}.` })
-    : failed({ code: 'usage', message: `The half "${half}" of ${scenario.id} needs the simulator.`, hint: 'Leave out --real or --breaks.' })
+    ? failed({
+        code: 'usage',
+        message: `The scenario ${scenario.id} does not run on real processes.`,
+        hint: `Leave out --real, or choose one of ${others.join(', ')}.`,
+      })
+    : failed({
+        code: 'usage',
+        message: `The half "${half}" of ${scenario.id} needs the simulator.`,
+        hint: 'Leave out --real or --breaks.',
+      })
 }
 
 async function run(id: string, given: Given, environment: TheoryEnvironment): Promise<Outcome> {
@@ -89,27 +134,56 @@ async function run(id: string, given: Given, environment: TheoryEnvironment): Pr
   const isReal = needsProcesses(scenario) || given.real === true
   if (isReal && !canRunOnProcesses(scenario, settingsOf(scenario, half), half)) return notOnProcesses(scenario, half)
   const inquiry = new Inquiry(scenario, { half, seed: seed.value }, isReal ? 'processes' : 'simulator')
-  const ended: Result<Verdict> = isReal ? await (await import('./real')).concludeHere(inquiry, environment.write.err) : ok(await conclude(inquiry, environment, given.json === true))
+  const ended: Result<Verdict> = isReal
+    ? await (await import('./real')).concludeHere(inquiry, environment.write.err)
+    : ok(await conclude(inquiry, environment, given.json === true))
   if (!ended.ok && ended.error.code !== 'cancelled') return failed(ended.error)
   const { asExpected, isDone, runs, runsMax, sentence, reason } = ended.ok ? ended.value : STOPPED
   const ending = asExpected ? 'as the theory says' : isDone ? 'NOT as the theory says' : 'stopped before the end'
   const tls = scenario.runs.kind === 'quantum' ? await handshakesInWords() : null
   const text = [
-    `${scenario.number}. ${scenario.title.en}`, `   ${scenario.formula}`, '', `${asExpected ? '✓' : '✗'} ${sentence.en}`,
-    ...(reason === null ? [] : ['', ...reasonInWords(reason).map((line) => `  ${line}`)]), ...(tls === null ? [] : ['', tls.sentence, tls.table]), '',
+    `${scenario.number}. ${scenario.title.en}`,
+    `   ${scenario.formula}`,
+    '',
+    `${asExpected ? '✓' : '✗'} ${sentence.en}`,
+    ...(reason === null ? [] : ['', ...reasonInWords(reason).map((line) => `  ${line}`)]),
+    ...(tls === null ? [] : ['', tls.sentence, tls.table]),
+    '',
     `${half}, seed ${seed.value}, ${runs} ${runs === 1 ? 'run' : 'runs'}${runs < runsMax ? ` of at most ${runsMax}` : ''}: ${ending}`,
   ]
-  return printed(text.join('\n'), asExpected ? EXIT.ok : EXIT.atRisk, { id, half, seed: seed.value, runs, asExpected, sentence: tls === null ? sentence.en : `${sentence.en} ${tls.sentence}` })
+  return printed(text.join('\n'), asExpected ? EXIT.ok : EXIT.atRisk, {
+    id,
+    half,
+    seed: seed.value,
+    runs,
+    asExpected,
+    sentence: tls === null ? sentence.en : `${sentence.en} ${tls.sentence}`,
+  })
 }
 
 export function theoryCommand(environment: TheoryEnvironment, finish: Finish): Command {
-  const command = new Command('theory').description('run a statement of the theory, and let a checker say yes or no').addHelpText('after', HELP)
-  command.command('list').description('list the scenarios by chapter').option('--json', 'print JSON').addHelpText('after', HELP)
-    .action((given: Given) => { finish(inForm(list(), given.json)) })
-  command.command('run').description('run one half of a scenario').argument('<id>', 'the scenario, as the list names it')
-    .option('--breaks', 'take one assumption away: the checker must say no').option('--real', 'run a simulated scenario on real processes')
-    .option('--seed <seed>', 'the seed of the first run').option('--json', 'print JSON')
+  const command = new Command('theory')
+    .description('run a statement of the theory, and let a checker say yes or no')
     .addHelpText('after', HELP)
-    .action(async (id: string, given: Given) => { finish(inForm(await run(id, given, environment), given.json)) })
+  command
+    .command('list')
+    .description('list the scenarios by chapter')
+    .option('--json', 'print JSON')
+    .addHelpText('after', HELP)
+    .action((given: Given) => {
+      finish(inForm(list(), given.json))
+    })
+  command
+    .command('run')
+    .description('run one half of a scenario')
+    .argument('<id>', 'the scenario, as the list names it')
+    .option('--breaks', 'take one assumption away: the checker must say no')
+    .option('--real', 'run a simulated scenario on real processes')
+    .option('--seed <seed>', 'the seed of the first run')
+    .option('--json', 'print JSON')
+    .addHelpText('after', HELP)
+    .action(async (id: string, given: Given) => {
+      finish(inForm(await run(id, given, environment), given.json))
+    })
   return command
 }

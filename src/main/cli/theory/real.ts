@@ -44,18 +44,26 @@ function makeFolder(): string | null {
 /** Every Ctrl-C, also a second one, lets the processes end and the folder go. */
 export async function concludeHere(inquiry: Inquiry, err: (text: string) => void): Promise<Result<Verdict>> {
   const interrupted = new AbortController()
-  for (const signal of SIGNALS) process.on(signal, () => { interrupted.abort() })
+  for (const signal of SIGNALS)
+    process.on(signal, () => {
+      interrupted.abort()
+    })
   const dataDirectory = makeFolder()
-  if (dataDirectory === null) return fail('not-usable', `No scratch folder can be made in ${os.tmpdir()}.`, OTHER_FOLDER)
-  process.once('exit', () => { remove(dataDirectory) })
+  if (dataDirectory === null)
+    return fail('not-usable', `No scratch folder can be made in ${os.tmpdir()}.`, OTHER_FOLDER)
+  process.once('exit', () => {
+    remove(dataDirectory)
+  })
   // The members keep their local sockets among the temporary files.
   process.env['TMPDIR'] = dataDirectory
   const opened = await openHere({ dataDirectory, onlyHosts: true, log: QUIET, notify: () => undefined })
-  if (!opened.ok) return opened.error.code === 'not-usable' ? fail('not-usable', opened.error.message, OTHER_FOLDER) : opened
+  if (!opened.ok)
+    return opened.error.code === 'not-usable' ? fail('not-usable', opened.error.message, OTHER_FOLDER) : opened
   let shown = 0
   try {
     return await concludeOnProcesses(new Bench(opened.value.client), inquiry, interrupted.signal, ({ steps }) => {
-      for (; shown < steps.length && steps[shown]?.state !== 'waiting'; shown++) err(`${String(shown + 1).padStart(3)}/${steps.length}  ${steps[shown]?.text.en}\n`)
+      for (; shown < steps.length && steps[shown]?.state !== 'waiting'; shown++)
+        err(`${String(shown + 1).padStart(3)}/${steps.length}  ${steps[shown]?.text.en}\n`)
     })
   } finally {
     await opened.value.release()

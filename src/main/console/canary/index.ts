@@ -14,7 +14,9 @@ import { writableLeader } from './leader'
 import { CANARY_LIMITS, CanaryWriter } from './writer'
 
 /** `sealed` is null if the system keeps no secrets, and empty if there is no password. */
-export const canariesSchema = v.array(v.object({ clusterId: clusterIdSchema, user: v.nullable(v.string()), sealed: v.nullable(v.string()) }))
+export const canariesSchema = v.array(
+  v.object({ clusterId: clusterIdSchema, user: v.nullable(v.string()), sealed: v.nullable(v.string()) }),
+)
 type Stored = v.InferOutput<typeof canariesSchema>[number]
 
 export interface CanaryPorts {
@@ -26,7 +28,11 @@ export interface CanaryPorts {
   readonly viewOf: (clusterId: string) => ClusterView
 }
 
-const NO_CANARY = fail('no-canary', 'This kind of cluster has no canary.', '`quorate cluster canary --help` lists the engines that have one.')
+const NO_CANARY = fail(
+  'no-canary',
+  'This kind of cluster has no canary.',
+  '`quorate cluster canary --help` lists the engines that have one.',
+)
 
 export class Canaries {
   readonly #ports: CanaryPorts
@@ -43,12 +49,23 @@ export class Canaries {
       const before = this.#status(clusterId)
       if (!before.ok) return before
       const writer = this.#writerFor(clusterId, () => Promise.resolve(auth))
-      await orAfter(this.#step(writer, this.#ports.viewOf(clusterId)), CANARY_LIMITS.connectMs + CANARY_LIMITS.blockedAfterMs, undefined)
+      await orAfter(
+        this.#step(writer, this.#ports.viewOf(clusterId)),
+        CANARY_LIMITS.connectMs + CANARY_LIMITS.blockedAfterMs,
+        undefined,
+      )
       const { result } = writer
       const sealed = auth?.password ? await this.#ports.secrets.seal(auth.password) : ''
-      const saved = result?.outcome === 'failed'
-        ? fail('canary-failed', `The canary cannot write: ${result.error}`, `Check its login, and that it may write ${before.value.target}. The engine's page in docs/engines has the commands that set both up.`)
-        : this.#ports.attached(clusterId) === null ? NO_CANARY : this.#save(clusterId, { clusterId, user: auth?.user ?? null, sealed })
+      const saved =
+        result?.outcome === 'failed'
+          ? fail(
+              'canary-failed',
+              `The canary cannot write: ${result.error}`,
+              `Check its login, and that it may write ${before.value.target}. The engine's page in docs/engines has the commands that set both up.`,
+            )
+          : this.#ports.attached(clusterId) === null
+            ? NO_CANARY
+            : this.#save(clusterId, { clusterId, user: auth?.user ?? null, sealed })
       if (saved.ok) this.#writers.set(clusterId, writer)
       else writer.close()
       return saved.ok ? this.#status(clusterId) : saved
@@ -95,10 +112,17 @@ export class Canaries {
       const [auth, attached] = [await login(), this.#ports.attached(clusterId)]
       const openCanary = (await attached?.engine.driver())?.openCanary
       const access = openCanary && attached?.observed.accessTo(endpoint, auth)
-      if (!openCanary || !access) throw new Error(`${endpoint} may not get the password: give its address beside the others.`)
+      if (!openCanary || !access)
+        throw new Error(`${endpoint} may not get the password: give its address beside the others.`)
       try {
         const connection = await openCanary({ endpoint, clientAddress }, access)
-        return { write: () => connection.write(), close: () => { connection.close(); access.tunnel?.close() } }
+        return {
+          write: () => connection.write(),
+          close: () => {
+            connection.close()
+            access.tunnel?.close()
+          },
+        }
       } catch (error) {
         access.tunnel?.close()
         throw error
@@ -115,12 +139,21 @@ export class Canaries {
   #status(clusterId: string): Result<CanaryStatus, 'no-canary'> {
     const [target, stored] = [this.#ports.attached(clusterId)?.engine.canaryTarget, this.#storedOf(clusterId)]
     if (target === undefined) return NO_CANARY
-    return ok({ isOn: stored !== undefined, target, user: stored?.user ?? null, isInMemory: stored?.sealed === null, result: this.#writers.get(clusterId)?.result ?? null })
+    return ok({
+      isOn: stored !== undefined,
+      target,
+      user: stored?.user ?? null,
+      isInMemory: stored?.sealed === null,
+      result: this.#writers.get(clusterId)?.result ?? null,
+    })
   }
 
   #save(clusterId: string, next: Stored | null): Result<null, 'internal'> {
     const { stored } = this.#ports
-    const written = stored.set([...stored.get().filter((each) => each.clusterId !== clusterId), ...(next === null ? [] : [next])])
+    const written = stored.set([
+      ...stored.get().filter((each) => each.clusterId !== clusterId),
+      ...(next === null ? [] : [next]),
+    ])
     if (!written.ok) return fail('internal', written.error.message, written.error.hint)
     this.#writers.get(clusterId)?.close()
     this.#writers.delete(clusterId)

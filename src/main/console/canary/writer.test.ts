@@ -12,15 +12,21 @@ interface Pending {
 /** A writer whose writes the test ends by hand. */
 function played() {
   const state = { nowMs: NOW, log: [] as string[], pending: [] as Pending[] }
-  const writer = new CanaryWriter(({ nodeId }) => Promise.resolve({
-    write: () => {
-      state.log.push(`write ${nodeId}`)
-      const pending = {} as Pending
-      state.pending.push(pending)
-      return new Promise((resolve, reject) => { Object.assign(pending, { resolve, reject }) })
-    },
-    close: () => void state.log.push(`close ${nodeId}`),
-  }), () => state.nowMs)
+  const writer = new CanaryWriter(
+    ({ nodeId }) =>
+      Promise.resolve({
+        write: () => {
+          state.log.push(`write ${nodeId}`)
+          const pending = {} as Pending
+          state.pending.push(pending)
+          return new Promise((resolve, reject) => {
+            Object.assign(pending, { resolve, reject })
+          })
+        },
+        close: () => void state.log.push(`close ${nodeId}`),
+      }),
+    () => state.nowMs,
+  )
   const send = async (id: string) => {
     const [count, done] = [state.pending.length, writer.step(leader(id))]
     await expect.poll(() => state.pending.length).toBe(count + 1)
@@ -34,7 +40,10 @@ test('one write is in flight; it counts as blocked only while the leader answers
   const write = await send('n1')
   state.nowMs += 10 * CANARY_LIMITS.everyMs
   void writer.step(leader('n1'))
-  expect([writer.stamp(leader('n1')).canary, writer.stamp(answered('n2')).canary]).toEqual([{ outcome: 'blocked', atMs: NOW }, undefined])
+  expect([writer.stamp(leader('n1')).canary, writer.stamp(answered('n2')).canary]).toEqual([
+    { outcome: 'blocked', atMs: NOW },
+    undefined,
+  ])
   writer.stamp(silent('n1'))
   expect(writer.stamp(leader('n1')).canary).toBeUndefined()
   write.resolve?.(null)
@@ -56,8 +65,12 @@ test('a refusal is told apart from an error, and a new leader starts afresh', as
 })
 
 test('it writes to the agreed leader only', () => {
-  const chosen = (...observations: Parameters<typeof momentOf>[0]) => writableLeader({ moment: momentOf(observations), derivation: derive(momentOf(observations), NOW) }, undefined)?.nodeId
+  const chosen = (...observations: Parameters<typeof momentOf>[0]) =>
+    writableLeader({ moment: momentOf(observations), derivation: derive(momentOf(observations), NOW) }, undefined)
+      ?.nodeId
   expect(chosen(leader('n1', { term: 6 }), leader('n2'), answered('n3'))).toBe('n2')
   expect(chosen(silent('n1', 'refused'), leader('n2'), silent('n3', 'refused'))).toBeUndefined()
-  expect(chosen(leader('n1', { rule: 'primary' }), leader('n2', { rule: 'primary' }), answered('n3', { rule: 'primary' }))).toBeUndefined()
+  expect(
+    chosen(leader('n1', { rule: 'primary' }), leader('n2', { rule: 'primary' }), answered('n3', { rule: 'primary' })),
+  ).toBeUndefined()
 })

@@ -5,7 +5,11 @@ import { orAfter } from '../time/or-after'
 
 export const CANARY_LIMITS = { everyMs: 5_000, blockedAfterMs: 5_000, connectMs: 10_000, errorCharacters: 200 } as const
 
-const plain = (text: string): string => text.replace(/[\p{C}\s]+/gu, ' ').trim().slice(0, CANARY_LIMITS.errorCharacters)
+const plain = (text: string): string =>
+  text
+    .replace(/[\p{C}\s]+/gu, ' ')
+    .trim()
+    .slice(0, CANARY_LIMITS.errorCharacters)
 
 interface Session {
   readonly nodeId: string
@@ -29,7 +33,9 @@ export class CanaryWriter {
 
   get result(): CanaryResult | null {
     const { waitingSinceMs = null, result = null } = this.#session ?? {}
-    return waitingSinceMs !== null && this.#nowMs() - waitingSinceMs >= CANARY_LIMITS.blockedAfterMs ? { outcome: 'blocked', atMs: waitingSinceMs } : result
+    return waitingSinceMs !== null && this.#nowMs() - waitingSinceMs >= CANARY_LIMITS.blockedAfterMs
+      ? { outcome: 'blocked', atMs: waitingSinceMs }
+      : result
   }
 
   /** Writes if a write is due. Resolves when the write in flight ends, which a blocked one may never do. */
@@ -40,10 +46,19 @@ export class CanaryWriter {
       return
     }
     if (this.#session?.nodeId !== leader.nodeId) this.close()
-    const session = (this.#session ??= { nodeId: leader.nodeId, connection: null, attempt: null, startedAtMs: -Infinity, waitingSinceMs: null, result: null })
+    const session = (this.#session ??= {
+      nodeId: leader.nodeId,
+      connection: null,
+      attempt: null,
+      startedAtMs: -Infinity,
+      waitingSinceMs: null,
+      result: null,
+    })
     if (session.attempt === null && Math.abs(this.#nowMs() - session.startedAtMs) >= CANARY_LIMITS.everyMs) {
       session.startedAtMs = this.#nowMs()
-      session.attempt = this.#write(session, leader).finally(() => { session.attempt = null })
+      session.attempt = this.#write(session, leader).finally(() => {
+        session.attempt = null
+      })
     }
     await session.attempt
   }
@@ -52,7 +67,8 @@ export class CanaryWriter {
   stamp(observation: NodeObservation): NodeObservation {
     const session = this.#session
     if (session?.nodeId !== observation.nodeId) return observation
-    if (observation.reachability === 'ok') return this.result === null ? observation : { ...observation, canary: this.result }
+    if (observation.reachability === 'ok')
+      return this.result === null ? observation : { ...observation, canary: this.result }
     // A write that waits for a silent member proves no blocked commit.
     if (session.waitingSinceMs !== null) session.waitingSinceMs = this.#nowMs()
     return observation
@@ -71,11 +87,18 @@ export class CanaryWriter {
       const sentMs = performance.now()
       const refusal = await session.connection.write()
       const atMs = this.#nowMs()
-      session.result = refusal === null ? { outcome: 'confirmed', atMs, latencyMs: Math.ceil(performance.now() - sentMs) } : { outcome: 'refused', atMs, error: plain(refusal) }
+      session.result =
+        refusal === null
+          ? { outcome: 'confirmed', atMs, latencyMs: Math.ceil(performance.now() - sentMs) }
+          : { outcome: 'refused', atMs, error: plain(refusal) }
     } catch (error) {
       session.connection?.close()
       session.connection = null
-      session.result = { outcome: 'failed', atMs: this.#nowMs(), error: plain(error instanceof Error ? error.message : String(error)) }
+      session.result = {
+        outcome: 'failed',
+        atMs: this.#nowMs(),
+        error: plain(error instanceof Error ? error.message : String(error)),
+      }
     } finally {
       session.waitingSinceMs = null
     }
@@ -85,7 +108,12 @@ export class CanaryWriter {
     const opening = this.#open(leader)
     const connection = await orAfter(opening, CANARY_LIMITS.connectMs, null)
     if (connection !== null) return connection
-    opening.then((late) => { late.close() }, () => undefined)
+    opening.then(
+      (late) => {
+        late.close()
+      },
+      () => undefined,
+    )
     throw new Error('The login timed out.')
   }
 }

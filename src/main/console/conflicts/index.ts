@@ -16,38 +16,69 @@ const TIMEOUTS_MS = { look: 4_000, write: 10_000 } as const
 
 export interface ConflictsOptions {
   readonly sandbox: { state(clusterId: string): Result<SandboxState, 'not-found' | 'not-a-sandbox'> }
-  readonly hosts: { network(config: string | null): { dial(host: string, to: { host: string; port: number }): Promise<Duplex | null> } }
+  readonly hosts: {
+    network(config: string | null): { dial(host: string, to: { host: string; port: number }): Promise<Duplex | null> }
+  }
 }
 
-const unheard = (who: string) => fail('not-running', `${who} did not answer.`, 'See on the page Topology which members run.')
+const unheard = (who: string) =>
+  fail('not-running', `${who} did not answer.`, 'See on the page Topology which members run.')
 
 function clusterOf({ sandbox }: ConflictsOptions, clusterId: string) {
   const state = sandbox.state(clusterId)
-  return state.ok && PROTOCOLS[state.value.protocol].leaderless === true ? state
-    : fail('protocol-unsupported', 'This cluster keeps no conflicts.', 'Only quorum and multi-primary clusters have them.')
+  return state.ok && PROTOCOLS[state.value.protocol].leaderless === true
+    ? state
+    : fail(
+        'protocol-unsupported',
+        'This cluster keeps no conflicts.',
+        'Only quorum and multi-primary clusters have them.',
+      )
 }
 
 /** Runs `work` with a client that knows this member only. */
-async function atMember<Done>(options: ConflictsOptions, { clusterId, nodeId }: { clusterId: string; nodeId: string }, work: (client: OperationClient) => Promise<Done>) {
+async function atMember<Done>(
+  options: ConflictsOptions,
+  { clusterId, nodeId }: { clusterId: string; nodeId: string },
+  work: (client: OperationClient) => Promise<Done>,
+) {
   const cluster = clusterOf(options, clusterId)
   if (!cluster.ok) return cluster
   const { nodes, protocol, credentialsFile, sshConfig = null } = cluster.value
   const node = nodes.find((each) => each.nodeId === nodeId && each.state === 'running')
   if (node === undefined) return unheard(nodeId)
   const credentials = readCredentials(credentialsFile)
-  if (!credentials.ok) return fail('not-running', credentials.error.message, 'Stop the cluster and start it again: missing keys are made then.')
+  if (!credentials.ok)
+    return fail(
+      'not-running',
+      credentials.error.message,
+      'Stop the cluster and start it again: missing keys are made then.',
+    )
   const [{ host }, to] = [node, { host: node.address, port: node.port }]
-  const client = connectCluster({ credentials: credentials.value, protocol, members: [{ nodeId, ...to, ...(host !== undefined && { tunnel: () => options.hosts.network(sshConfig).dial(host, to) }) }] })
-  return work(client).finally(() => { client.close() })
+  const client = connectCluster({
+    credentials: credentials.value,
+    protocol,
+    members: [
+      { nodeId, ...to, ...(host !== undefined && { tunnel: () => options.hosts.network(sshConfig).dial(host, to) }) },
+    ],
+  })
+  return work(client).finally(() => {
+    client.close()
+  })
 }
 
 /** What the member itself holds, without a word to the others; null if it does not answer. */
-const look = (client: OperationClient, asked: Query): Promise<Reply | null> => new Promise((resolve) => {
-  client.run({
-    kind: 'look', payload: encodeQuery(asked), repeatable: true, deadlineMs: client.nowMs() + TIMEOUTS_MS.look,
-    done: (outcome) => { resolve(outcome.kind === 'ok' ? decodeReply(outcome.reply) : null) },
+const look = (client: OperationClient, asked: Query): Promise<Reply | null> =>
+  new Promise((resolve) => {
+    client.run({
+      kind: 'look',
+      payload: encodeQuery(asked),
+      repeatable: true,
+      deadlineMs: client.nowMs() + TIMEOUTS_MS.look,
+      done: (outcome) => {
+        resolve(outcome.kind === 'ok' ? decodeReply(outcome.reply) : null)
+      },
+    })
   })
-})
 
 /** The window may have only the beginning of a version, so the bytes to keep come from the member. */
 async function valueOf(client: OperationClient, nodeId: string, key: string, choice: MergeChoice) {
@@ -55,30 +86,49 @@ async function valueOf(client: OperationClient, nodeId: string, key: string, cho
   const reply = await look(client, { kind: 'versions', key })
   if (reply?.kind !== 'versions') return unheard(nodeId)
   const kept = reply.versions.find(({ dot }) => dotText(dot) === choice.keep)
-  return kept === undefined ? fail('not-found', 'Another write has replaced this version.', 'Look at the versions again.') : ok(kept.value)
+  return kept === undefined
+    ? fail('not-found', 'Another write has replaced this version.', 'Look at the versions again.')
+    : ok(kept.value)
 }
 
 export const conflictHandlers = (options: ConflictsOptions): Handlers<typeof conflictsContract> => ({
   'conflicts.list': async ({ clusterId, prefix }) => {
     const cluster = clusterOf(options, clusterId)
     if (!cluster.ok) return cluster
-    const answers = await Promise.all(cluster.value.nodes.map(async ({ nodeId }) => {
-      const reply = await atMember(options, { clusterId, nodeId }, async (client) => ok(await look(client, { kind: 'conflicts', prefix, limit: CONFLICT_LIMITS.listedMax })))
-      return [nodeId, reply.ok && reply.value?.kind === 'conflicts' ? reply.value : null] as const
-    }))
+    const answers = await Promise.all(
+      cluster.value.nodes.map(async ({ nodeId }) => {
+        const reply = await atMember(options, { clusterId, nodeId }, async (client) =>
+          ok(await look(client, { kind: 'conflicts', prefix, limit: CONFLICT_LIMITS.listedMax })),
+        )
+        return [nodeId, reply.ok && reply.value?.kind === 'conflicts' ? reply.value : null] as const
+      }),
+    )
     return answers.some(([, answer]) => answer !== null) ? ok(listOf(new Map(answers))) : unheard('The members')
   },
-  'conflicts.siblings': ({ key, ...where }) => atMember(options, where, async (client) => {
-    const reply = await look(client, { kind: 'versions', key })
-    return reply?.kind === 'versions' ? ok({ versions: reply.versions.map(versionView), context: reply.context, more: reply.more }) : unheard(where.nodeId)
-  }),
-  'conflicts.merge': ({ key, context, choice, ...where }) => atMember(options, where, async (client) => {
-    const value = await valueOf(client, where.nodeId, key, choice)
-    if (!value.ok) return value
-    const writer = atLevel(client, { level: 'eventual', positions: new SessionPositions() })
-    const outcome = await operateOnce(writer, { kind: 'replace', key, value: value.value, context }, client.nowMs() + TIMEOUTS_MS.write)
-    if (outcome.kind === 'unknown') return fail('unknown-outcome', outcome.message, 'Look at the versions before you write again.')
-    if (outcome.kind === 'answered' && ['done', 'not-found'].includes(outcome.reply.kind)) return ok(null)
-    return fail('group-refused', outcome.kind === 'failed' ? outcome.message : `${where.nodeId} refused the write (${outcome.reply.kind}).`, 'Nothing was changed. Look at the versions again.')
-  }),
+  'conflicts.siblings': ({ key, ...where }) =>
+    atMember(options, where, async (client) => {
+      const reply = await look(client, { kind: 'versions', key })
+      return reply?.kind === 'versions'
+        ? ok({ versions: reply.versions.map(versionView), context: reply.context, more: reply.more })
+        : unheard(where.nodeId)
+    }),
+  'conflicts.merge': ({ key, context, choice, ...where }) =>
+    atMember(options, where, async (client) => {
+      const value = await valueOf(client, where.nodeId, key, choice)
+      if (!value.ok) return value
+      const writer = atLevel(client, { level: 'eventual', positions: new SessionPositions() })
+      const outcome = await operateOnce(
+        writer,
+        { kind: 'replace', key, value: value.value, context },
+        client.nowMs() + TIMEOUTS_MS.write,
+      )
+      if (outcome.kind === 'unknown')
+        return fail('unknown-outcome', outcome.message, 'Look at the versions before you write again.')
+      if (outcome.kind === 'answered' && ['done', 'not-found'].includes(outcome.reply.kind)) return ok(null)
+      return fail(
+        'group-refused',
+        outcome.kind === 'failed' ? outcome.message : `${where.nodeId} refused the write (${outcome.reply.kind}).`,
+        'Nothing was changed. Look at the versions again.',
+      )
+    }),
 })

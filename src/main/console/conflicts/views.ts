@@ -18,28 +18,63 @@ function valueView(value: Uint8Array, bytes: number): VersionView['value'] {
 /** The latest time that a date can hold. A member's clock may say anything. */
 const TIME_MS_MAX = 8.64e15
 
-export const versionView = ({ dot, atMs, by, stamp, value, bytes }: Version & { readonly bytes?: number }): VersionView =>
-  ({ id: dotText(dot), nodeId: memberOf(dot.writer), atMs: Math.min(atMs, TIME_MS_MAX), clientId: by, stamp, value: value && valueView(value, bytes ?? value.length) })
+export const versionView = ({
+  dot,
+  atMs,
+  by,
+  stamp,
+  value,
+  bytes,
+}: Version & { readonly bytes?: number }): VersionView => ({
+  id: dotText(dot),
+  nodeId: memberOf(dot.writer),
+  atMs: Math.min(atMs, TIME_MS_MAX),
+  clientId: by,
+  stamp,
+  value: value && valueView(value, bytes ?? value.length),
+})
 
 const isOpen = ({ outcome }: Pick<Conflict, 'outcome'>): boolean => outcome === 'open'
-const printOf = ({ outcome, versions }: Conflict): string => [outcome, ...versions.map(({ dot }) => dotText(dot)).sort()].join()
+const printOf = ({ outcome, versions }: Conflict): string =>
+  [outcome, ...versions.map(({ dot }) => dotText(dot)).sort()].join()
 const newestStamp = ({ versions }: Conflict): number => Math.max(...versions.map(({ stamp }) => stamp))
 
-/** Members may differ about a key. An open conflict goes before a settled one, then the one with the newest write. Null: the member did not answer. */
+/**
+ * Members may differ about a key. An open conflict goes before a settled one, then the one with the newest write. Null:
+ * the member did not answer.
+ */
 export function listOf(answers: ReadonlyMap<string, Extract<Reply, { kind: 'conflicts' }> | null>): ConflictList {
-  const told = [...answers].flatMap(([nodeId, answer]) => (answer?.conflicts ?? []).map((conflict) => ({ ...conflict, nodeId })))
-  told.sort((one, other) => Number(isOpen(other)) - Number(isOpen(one)) || newestStamp(other) - newestStamp(one) || other.versions.length - one.versions.length)
+  const told = [...answers].flatMap(([nodeId, answer]) =>
+    (answer?.conflicts ?? []).map((conflict) => ({ ...conflict, nodeId })),
+  )
+  told.sort(
+    (one, other) =>
+      Number(isOpen(other)) - Number(isOpen(one)) ||
+      newestStamp(other) - newestStamp(one) ||
+      other.versions.length - one.versions.length,
+  )
   const bestByKey = new Map(told.toReversed().map((each) => [each.key, each]))
-  const all = [...bestByKey.values()].map((best): ConflictView => {
-    const alike = told.filter((each) => each.key === best.key && printOf(each) === printOf(best))
-    return {
-      key: best.key, outcome: best.outcome, sinceMs: Math.min(TIME_MS_MAX, ...alike.map(({ sinceMs }) => sinceMs)),
-      versions: best.versions.map(versionView), winner: best.winner && versionView(best.winner), nodeIds: alike.map(({ nodeId }) => nodeId),
-    }
-  }).sort((one, other) => one.sinceMs - other.sinceMs)
-  const conflicts = [all.filter(isOpen), all.filter((each) => !isOpen(each)).reverse()].flatMap((part) => part.slice(0, CONFLICT_LIMITS.listedMax))
+  const all = [...bestByKey.values()]
+    .map((best): ConflictView => {
+      const alike = told.filter((each) => each.key === best.key && printOf(each) === printOf(best))
+      return {
+        key: best.key,
+        outcome: best.outcome,
+        sinceMs: Math.min(TIME_MS_MAX, ...alike.map(({ sinceMs }) => sinceMs)),
+        versions: best.versions.map(versionView),
+        winner: best.winner && versionView(best.winner),
+        nodeIds: alike.map(({ nodeId }) => nodeId),
+      }
+    })
+    .sort((one, other) => one.sinceMs - other.sinceMs)
+  const conflicts = [all.filter(isOpen), all.filter((each) => !isOpen(each)).reverse()].flatMap((part) =>
+    part.slice(0, CONFLICT_LIMITS.listedMax),
+  )
   return {
-    conflicts, unheard: [...answers].flatMap(([nodeId, answer]) => (answer === null ? [nodeId] : [])),
-    more: conflicts.length < all.length || [...answers.values()].some((answer) => answer !== null && answer.conflicts.length < answer.open + answer.settled),
+    conflicts,
+    unheard: [...answers].flatMap(([nodeId, answer]) => (answer === null ? [nodeId] : [])),
+    more:
+      conflicts.length < all.length ||
+      [...answers.values()].some((answer) => answer !== null && answer.conflicts.length < answer.open + answer.settled),
   }
 }

@@ -15,7 +15,8 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }))
 
 /** Quick enough for a test; the order is that of the real limits. */
 const QUICK = { touchEveryMs: 20, silentForMs: 500, lookEveryMs: 5 }
-const open = (nowMs: () => number = Date.now) => openDataDirectory(path.join(directory, 'data'), 'the test', nowMs, QUICK)
+const open = (nowMs: () => number = Date.now) =>
+  openDataDirectory(path.join(directory, 'data'), 'the test', nowMs, QUICK)
 const lockFile = () => path.join(directory, 'data', 'console.lock')
 
 describe('a data directory', () => {
@@ -81,7 +82,13 @@ describe('a data directory', () => {
     child.kill('SIGKILL')
     await gone
     const here = { ...holder, pid: process.pid, mark: startMark(process.pid) }
-    for (const stale of [JSON.stringify(holder), JSON.stringify({ ...here, mark: '1' }), JSON.stringify({ ...here, boot: 'an earlier one' }), '{"pid":', '']) {
+    for (const stale of [
+      JSON.stringify(holder),
+      JSON.stringify({ ...here, mark: '1' }),
+      JSON.stringify({ ...here, boot: 'an earlier one' }),
+      '{"pid":',
+      '',
+    ]) {
       writeFileSync(lockFile(), stale)
       const again = await open()
       expect(again.ok, stale).toBe(true)

@@ -13,8 +13,17 @@ export interface DataDirectory {
   close(): void
 }
 
-/** Makes the folder for its owner only and takes its lock. `what` names the holder to a second console. `tell` hears of a long wait. */
-export async function openDataDirectory(directory: string, what: string, nowMs: () => number, timing?: LockTiming, tell?: (text: string) => void): Promise<Result<DataDirectory, DataDirectoryCode>> {
+/**
+ * Makes the folder for its owner only and takes its lock. `what` names the holder to a second console. `tell` hears of
+ * a long wait.
+ */
+export async function openDataDirectory(
+  directory: string,
+  what: string,
+  nowMs: () => number,
+  timing?: LockTiming,
+  tell?: (text: string) => void,
+): Promise<Result<DataDirectory, DataDirectoryCode>> {
   const absolute = path.resolve(directory)
   try {
     mkdirSync(absolute, { recursive: true, mode: 0o700 })
@@ -25,7 +34,16 @@ export async function openDataDirectory(directory: string, what: string, nowMs: 
     return ok({ path: absolute, file: (name) => path.join(absolute, name), close: () => lock.value.release() })
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? 'unknown'
-    if (code === 'ENOSPC' || code === 'EDQUOT') return fail('not-usable', `The disk with the data folder ${absolute} is full.`, 'Free some space and start again.')
-    return fail('not-usable', `The data folder ${absolute} cannot be used (${code}).`, 'Choose a folder that you own with --data, or correct its permissions.')
+    if (code === 'ENOSPC' || code === 'EDQUOT')
+      return fail(
+        'not-usable',
+        `The disk with the data folder ${absolute} is full.`,
+        'Free some space and start again.',
+      )
+    return fail(
+      'not-usable',
+      `The data folder ${absolute} cannot be used (${code}).`,
+      'Choose a folder that you own with --data, or correct its permissions.',
+    )
   }
 }

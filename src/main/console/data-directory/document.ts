@@ -13,7 +13,10 @@ export class UnreadableFile extends Error {
   }
 }
 
-/** Throws UnreadableFile. A missing file gives `fallback`. One that does not parse is set aside under another name, never overwritten. */
+/**
+ * Throws UnreadableFile. A missing file gives `fallback`. One that does not parse is set aside under another name,
+ * never overwritten.
+ */
 export function openDocument<Schema extends v.GenericSchema>(
   file: string,
   schema: Schema,
@@ -42,7 +45,10 @@ export function openDocument<Schema extends v.GenericSchema>(
   }
 }
 
-function readDocument<Schema extends v.GenericSchema>(file: string, schema: Schema): { readonly content: v.InferOutput<Schema> | null; readonly bad: boolean } {
+function readDocument<Schema extends v.GenericSchema>(
+  file: string,
+  schema: Schema,
+): { readonly content: v.InferOutput<Schema> | null; readonly bad: boolean } {
   let text: string
   try {
     text = readFileSync(file, 'utf8')
@@ -75,7 +81,12 @@ export function replaceFile(file: string, text: string): Result<null, WriteCode>
     return ok(null)
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? 'unknown'
-    if (code === 'ENOSPC' || code === 'EDQUOT') return fail('no-space', `The disk with ${file} is full.`, 'Free some space and try again.')
-    return fail('write-failed', `${file} could not be written (${code}).`, 'Check that the folder belongs to you and is not read-only.')
+    if (code === 'ENOSPC' || code === 'EDQUOT')
+      return fail('no-space', `The disk with ${file} is full.`, 'Free some space and try again.')
+    return fail(
+      'write-failed',
+      `${file} could not be written (${code}).`,
+      'Check that the folder belongs to you and is not read-only.',
+    )
   }
 }

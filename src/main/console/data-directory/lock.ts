@@ -1,6 +1,7 @@
 /**
- * One console per data directory. No wall clock decides who holds it: those jump, and two hosts have different ones. A process of this host is
- * known by its id and its start. Any other holder is known by its touches, which change the file while it lives.
+ * One console per data directory. No wall clock decides who holds it: those jump, and two hosts have different ones. A
+ * process of this host is known by its id and its start. Any other holder is known by its touches, which change the
+ * file while it lives.
  */
 import { randomBytes } from 'node:crypto'
 import { linkSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
@@ -35,7 +36,10 @@ export interface LockTiming {
 const TIMING: LockTiming = { touchEveryMs: 10_000, silentForMs: 45_000, lookEveryMs: 250 }
 
 const schema = v.object({
-  pid: v.number(), mark: v.nullable(v.string()), host: v.string(), what: v.string(),
+  pid: v.number(),
+  mark: v.nullable(v.string()),
+  host: v.string(),
+  what: v.string(),
   /** Which boot `mark` belongs to; absent in locks of older versions. */
   boot: v.exactOptional(v.nullable(v.string())),
   /** When the lock was taken. Nothing is decided by it; older versions refuse a lock without it. */
@@ -55,23 +59,44 @@ function patienceWith(holder: Holder | null | undefined, what: string): number {
 }
 
 /** Answers at once, except while a command holds the lock, and where only touches can tell whether the holder lives. */
-export async function takeLock(directory: string, what: string, nowMs: () => number, timing: LockTiming = TIMING, tell?: (text: string) => void): Promise<Result<Lock, 'in-use'>> {
+export async function takeLock(
+  directory: string,
+  what: string,
+  nowMs: () => number,
+  timing: LockTiming = TIMING,
+  tell?: (text: string) => void,
+): Promise<Result<Lock, 'in-use'>> {
   const file = path.join(directory, FILE)
-  const mine: Holder = { pid: process.pid, mark: startMark(process.pid), boot: bootMark(), host: hostname(), what, atMs: nowMs() }
+  const mine: Holder = {
+    pid: process.pid,
+    mark: startMark(process.pid),
+    boot: bootMark(),
+    host: hostname(),
+    what,
+    atMs: nowMs(),
+  }
   const sinceMs = performance.now()
   const mustWait = (holder?: Holder | null): boolean => performance.now() - sinceMs < patienceWith(holder, what)
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-    const telling = setTimeout(() => tell?.(`A quorate command uses the data folder ${directory}. Waiting for it to end.`), TELL_AFTER_MS)
+    const telling = setTimeout(
+      () => tell?.(`A quorate command uses the data folder ${directory}. Waiting for it to end.`),
+      TELL_AFTER_MS,
+    )
     while (mustWait(read(file)?.holder)) await sleep(BRIEF_LOOK_MS)
     clearTimeout(telling)
     if (claim(file, mine)) return ok(hold(file, mine, timing.touchEveryMs))
     const found = read(file)
     // The next command was faster.
     if (mustWait(found?.holder)) continue
-    if (found?.holder && (isRunningHere(found.holder) ?? (await isTouched(file, timing)))) return inUse(directory, found.holder)
+    if (found?.holder && (isRunningHere(found.holder) ?? (await isTouched(file, timing))))
+      return inUse(directory, found.holder)
     if (found) removeStale(file, found.text)
   }
-  return fail('in-use', `The lock ${file} keeps changing hands.`, 'Another Quorate is starting on the same data folder; wait for it.')
+  return fail(
+    'in-use',
+    `The lock ${file} keeps changing hands.`,
+    'Another Quorate is starting on the same data folder; wait for it.',
+  )
 }
 
 /** Creates the lock with its content in one step, so that nobody ever reads half of it. */
@@ -132,7 +157,8 @@ async function isTouched(file: string, { silentForMs, lookEveryMs }: LockTiming)
   const touchedAt = (): number | undefined => statSync(file, { throwIfNoEntry: false })?.mtimeMs
   const before = touchedAt()
   const endMs = performance.now() + silentForMs
-  while (touchedAt() === before && before !== undefined && performance.now() < endMs) await new Promise((resolve) => setTimeout(resolve, lookEveryMs))
+  while (touchedAt() === before && before !== undefined && performance.now() < endMs)
+    await new Promise((resolve) => setTimeout(resolve, lookEveryMs))
   const now = touchedAt()
   return now !== undefined && now !== before
 }
@@ -152,7 +178,11 @@ function removeStale(file: string, staleText: string): void {
 
 function inUse(directory: string, holder: Holder): { readonly ok: false; readonly error: Failure<'in-use'> } {
   const where = holder.host === hostname() ? '' : ` on ${holder.host}`
-  return fail('in-use', `The data folder ${directory} is in use by ${holder.what} (process ${holder.pid}${where}).`, 'Use that one, end it, or choose another folder with --data.')
+  return fail(
+    'in-use',
+    `The data folder ${directory} is in use by ${holder.what} (process ${holder.pid}${where}).`,
+    'Use that one, end it, or choose another folder with --data.',
+  )
 }
 
 function hold(file: string, mine: Holder, touchEveryMs: number): Lock {

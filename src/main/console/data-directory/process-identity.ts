@@ -5,8 +5,8 @@ import { readFileSync } from 'node:fs'
 const START_TIME_FIELD = 19
 
 /**
- * When a process started, in the system's own terms, which a change of the clock or its zone leaves alone; null where there is no such process or
- * the system does not tell. On Linux it counts from the boot: see `bootMark`.
+ * When a process started, in the system's own terms, which a change of the clock or its zone leaves alone; null where
+ * there is no such process or the system does not tell. On Linux it counts from the boot: see `bootMark`.
  */
 export function startMark(pid: number): string | null {
   try {
@@ -16,9 +16,14 @@ export function startMark(pid: number): string | null {
       return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[START_TIME_FIELD] ?? null
     }
     if (process.platform === 'win32') return null
-    return execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], {
-      encoding: 'utf8', timeout: 2_000, stdio: ['ignore', 'pipe', 'ignore'], env: { ...process.env, TZ: 'UTC', LC_ALL: 'C' },
-    }).trim() || null
+    return (
+      execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], {
+        encoding: 'utf8',
+        timeout: 2_000,
+        stdio: ['ignore', 'pipe', 'ignore'],
+        env: { ...process.env, TZ: 'UTC', LC_ALL: 'C' },
+      }).trim() || null
+    )
   } catch {
     return null
   }

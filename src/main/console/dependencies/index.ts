@@ -35,11 +35,22 @@ export class Dependencies {
     },
     'dependencies.set': ({ clusterId, on }) => {
       const { attached, clusters } = this.#ports
-      if (attached(clusterId) === null) return fail('not-found', 'There is no such attached cluster.', 'Only an attached cluster can depend on another.')
-      if (on !== null && clusters.get(on) === null) return fail('not-found', 'There is no such cluster to depend on.', 'It may have been detached.')
+      if (attached(clusterId) === null)
+        return fail(
+          'not-found',
+          'There is no such attached cluster.',
+          'Only an attached cluster can depend on another.',
+        )
+      if (on !== null && clusters.get(on) === null)
+        return fail('not-found', 'There is no such cluster to depend on.', 'It may have been detached.')
       const chain = new Set(on === null ? [] : [on])
       for (const id of chain) chain.add(this.#of(id) ?? id)
-      if (chain.has(clusterId)) return fail('circular-dependency', 'A cluster cannot depend on itself, directly or through others.', 'Choose another cluster.')
+      if (chain.has(clusterId))
+        return fail(
+          'circular-dependency',
+          'A cluster cannot depend on itself, directly or through others.',
+          'Choose another cluster.',
+        )
       return this.#save((each) => each.clusterId !== clusterId, on === null ? [] : [{ clusterId, on }])
     },
   } satisfies Handlers<typeof dependenciesContract>
@@ -50,7 +61,16 @@ export class Dependencies {
     if (other === null) return observation
     const derivation = this.#ports.derivationOf(other.id)
     const canLose = derivation === null || derivation.state === 'behind' ? null : derivation.margin.canLose
-    return { ...observation, dependency: { clusterId: other.id, name: other.name, writes: derivation?.writes ?? 'unknown', canLose, ...(derivation?.state === 'at-risk' && { isAtRisk: true }) } }
+    return {
+      ...observation,
+      dependency: {
+        clusterId: other.id,
+        name: other.name,
+        writes: derivation?.writes ?? 'unknown',
+        canLose,
+        ...(derivation?.state === 'at-risk' && { isAtRisk: true }),
+      },
+    }
   }
 
   forget(clusterId: string): void {
@@ -67,14 +87,19 @@ export class Dependencies {
     const own = this.#ports.attached(clusterId)
     const wanted = (await own?.engine.driver())?.storeKeys?.(own?.observed.membership.engineClusterId ?? '')
     if (!wanted) return null
-    const found = await Promise.all(this.#ports.clusters.list().map(async ({ id }) => {
-      const other = this.#ports.attached(id)
-      const endpoint = other?.observed.moment().observations.find(({ reachability }) => reachability === 'ok')?.source.endpoint
-      const readKey = (await other?.engine.driver())?.readKey
-      const access = readKey && endpoint !== undefined && other?.observed.accessTo(endpoint)
-      if (!readKey || !access) return null
-      return (await readKey(endpoint, access, wanted.key).finally(() => access.tunnel?.close())) === wanted.value ? id : null
-    }))
+    const found = await Promise.all(
+      this.#ports.clusters.list().map(async ({ id }) => {
+        const other = this.#ports.attached(id)
+        const endpoint = other?.observed.moment().observations.find(({ reachability }) => reachability === 'ok')
+          ?.source.endpoint
+        const readKey = (await other?.engine.driver())?.readKey
+        const access = readKey && endpoint !== undefined && other?.observed.accessTo(endpoint)
+        if (!readKey || !access) return null
+        return (await readKey(endpoint, access, wanted.key).finally(() => access.tunnel?.close())) === wanted.value
+          ? id
+          : null
+      }),
+    )
     return found.find((id) => id !== null) ?? null
   }
 

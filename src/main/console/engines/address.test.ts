@@ -5,8 +5,16 @@ import { draftOfAddress, notationsOf, splitAddress } from './address'
 import type { Expected } from './engine'
 
 const SQL: Expected = {
-  id: 'sql', name: 'SQL', defaultPort: 5000, fields: ['ca', 'user', 'password'], rules: [], greeting: { send: '', pattern: /^hello/ }, otherSchemes: ['sequel'], defaultUser: 'admin',
-  tls: { parameter: 'mode', values: { off: null, require: 'none', 'verify-full': 'full' } }, synonyms: { rootcert: 'ca', db: 'database' },
+  id: 'sql',
+  name: 'SQL',
+  defaultPort: 5000,
+  fields: ['ca', 'user', 'password'],
+  rules: [],
+  greeting: { send: '', pattern: /^hello/ },
+  otherSchemes: ['sequel'],
+  defaultUser: 'admin',
+  tls: { parameter: 'mode', values: { off: null, require: 'none', 'verify-full': 'full' } },
+  synonyms: { rootcert: 'ca', db: 'database' },
   options: [{ name: 'database', label: { en: '', 'zh-CN': '' }, usual: 'main', isPath: true }],
 }
 const read = (text: string) => draftOfAddress(SQL, present(splitAddress(text, [SQL]), 'it has a scheme'))
@@ -22,17 +30,27 @@ test.each([
   ['sql://a?db=shop&mode=require', { options: { database: 'shop' }, tls: { verify: 'none' } }],
   ['sql://a/?mode=require&rootcert=/ca.pem', { tls: { ca: '/ca.pem', verify: 'ca' } }],
   ['sql://:p%40ss@a', { auth: { user: 'admin', password: 'p@ss' } }],
-  ['sql://me:p@s/s?%@a/shop', { endpoints: ['a:5000'], auth: { user: 'me', password: 'p@s/s?%' }, options: { database: 'shop' } }],
+  [
+    'sql://me:p@s/s?%@a/shop',
+    { endpoints: ['a:5000'], auth: { user: 'me', password: 'p@s/s?%' }, options: { database: 'shop' } },
+  ],
   ['sql://a/shop?user=me@corp', { endpoints: ['a:5000'], auth: { user: 'me@corp', password: '' } }],
   ['sql://a?mode=constructor', { code: 'usage', hint: 'Give one of off, require, verify-full.' }],
 ])('%s', (text, target) => expect(targetOf(text)).toMatchObject(target))
 
 test('an engine is found by each of its schemes', () => {
-  expect(['sql://a', 'SEQUEL://a', 'https://a'].map((text) => splitAddress(text, [SQL])?.engine)).toEqual([SQL, SQL, null])
+  expect(['sql://a', 'SEQUEL://a', 'https://a'].map((text) => splitAddress(text, [SQL])?.engine)).toEqual([
+    SQL,
+    SQL,
+    null,
+  ])
 })
 
 test('a parameter that means nothing is named, without its value', () => {
-  expect(read('sql://a?mod=require')).toEqual({ ok: true, value: { engine: 'sql', endpoints: ['a:5000'], ignored: ['mod'] } })
+  expect(read('sql://a?mod=require')).toEqual({
+    ok: true,
+    value: { engine: 'sql', endpoints: ['a:5000'], ignored: ['mod'] },
+  })
 })
 
 test('the help shows the notations', () => {

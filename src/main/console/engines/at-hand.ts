@@ -19,7 +19,10 @@ export interface Traces {
 export interface AtHand {
   readonly traces: Traces
   readonly tool?: Tool
-  /** Schemes of another port of the engine, which its applications use. Only host and credentials are taken from such an address. */
+  /**
+   * Schemes of another port of the engine, which its applications use. Only host and credentials are taken from such an
+   * address.
+   */
   readonly applicationSchemes?: readonly string[]
   /** In `scheme://word@host` the word is the password. */
   readonly hasLonePassword?: true

@@ -25,7 +25,14 @@ export class Attached {
   #closed = false
 
   /** `secrets` null: they were not kept, and nothing is asked until they are given again. */
-  private constructor(ports: EnginesPorts, engine: Engine, info: ClusterInfo, record: EngineRecord, secrets: SecretTexts | null, access: Access) {
+  private constructor(
+    ports: EnginesPorts,
+    engine: Engine,
+    info: ClusterInfo,
+    record: EngineRecord,
+    secrets: SecretTexts | null,
+    access: Access,
+  ) {
     this.#ports = ports
     this.engine = engine
     this.#info = info
@@ -35,7 +42,13 @@ export class Attached {
     this.#observed = this.#observe(access)
   }
 
-  static async open(ports: EnginesPorts, engine: Engine, info: ClusterInfo, record: EngineRecord, secrets: SecretTexts | null): Promise<Attached> {
+  static async open(
+    ports: EnginesPorts,
+    engine: Engine,
+    info: ClusterInfo,
+    record: EngineRecord,
+    secrets: SecretTexts | null,
+  ): Promise<Attached> {
     return new Attached(ports, engine, info, record, secrets, await accessOf(record, secrets, ports.nowMs()))
   }
 
@@ -94,8 +107,10 @@ export class Attached {
   async renewCertificates(): Promise<void> {
     const { tls } = this.#record.target
     const now = this.#ports.nowMs()
-    const fromFiles = tls !== null && [tls.ca, tls.certificate, tls.key].some((part) => part !== null && !isPemText(part))
-    if (!fromFiles || this.#secrets === null || Math.abs(now - this.#certificatesReadMs) < CERTIFICATES_READ_EVERY_MS) return
+    const fromFiles =
+      tls !== null && [tls.ca, tls.certificate, tls.key].some((part) => part !== null && !isPemText(part))
+    if (!fromFiles || this.#secrets === null || Math.abs(now - this.#certificatesReadMs) < CERTIFICATES_READ_EVERY_MS)
+      return
     this.#certificatesReadMs = now
     const read = await loadTls(withSecrets(this.#record.target, this.#secrets).tls, now)
     // Detached meanwhile: nobody would close new connections.
@@ -114,8 +129,17 @@ export class Attached {
     const { target, membership } = this.#record
     const { nowMs, onObservation } = this.#ports
     return new ObservedCluster({
-      clusterId: this.#info.id, engine: this.engine, tunnels: tunnelsTo(target, this.#ports), target: this.#secrets === null ? target : withSecrets(target, this.#secrets), ...access, membership, nowMs, onObservation,
-      onMembership: (next) => { this.#remember(next) },
+      clusterId: this.#info.id,
+      engine: this.engine,
+      tunnels: tunnelsTo(target, this.#ports),
+      target: this.#secrets === null ? target : withSecrets(target, this.#secrets),
+      ...access,
+      membership,
+      nowMs,
+      onObservation,
+      onMembership: (next) => {
+        this.#remember(next)
+      },
     })
   }
 
@@ -133,7 +157,8 @@ interface Access {
 }
 
 async function accessOf(record: EngineRecord, secrets: SecretTexts | null, nowMs: number): Promise<Access> {
-  if (secrets === null) return { tls: null, withheld: noSecrets(record.password.kind === 'none' ? 'client key' : 'password') }
+  if (secrets === null)
+    return { tls: null, withheld: noSecrets(record.password.kind === 'none' ? 'client key' : 'password') }
   const tls = await loadTls(withSecrets(record.target, secrets).tls, nowMs)
   if (tls.ok) return { tls: tls.value, withheld: null }
   const { message, hint = 'Give the certificates again.' } = tls.error

@@ -1,4 +1,7 @@
-/** The secrets of pasted texts, from the moment they are recognised until a cluster is attached. The window knows only their ids. */
+/**
+ * The secrets of pasted texts, from the moment they are recognised until a cluster is attached. The window knows only
+ * their ids.
+ */
 import { randomBytes } from 'node:crypto'
 import type { Target } from '../../../contract/engines'
 import type { SecretStore } from '../../../contract/ports'
@@ -27,14 +30,18 @@ export class HeldSecrets {
     const id = randomBytes(16).toString('hex')
     this.#held.set(id, (await this.#store.seal(JSON.stringify(secrets))) ?? secrets)
     for (const oldest of [...this.#held.keys()].slice(0, -TEXTS_MAX)) this.drop(oldest)
-    setTimeout(() => { this.drop(id) }, HELD_FOR_MS).unref()
+    setTimeout(() => {
+      this.drop(id)
+    }, HELD_FOR_MS).unref()
     return id
   }
 
   /** Null if they are no longer held. */
   async open(id: string | undefined): Promise<Secrets | null> {
     const held = this.#held.get(id ?? '') ?? null
-    return typeof held === 'string' ? JSON.parse((await this.#store.unseal(held).catch(() => null)) ?? 'null') as Secrets | null : held
+    return typeof held === 'string'
+      ? (JSON.parse((await this.#store.unseal(held).catch(() => null)) ?? 'null') as Secrets | null)
+      : held
   }
 
   drop(id: string | undefined): void {
@@ -42,7 +49,11 @@ export class HeldSecrets {
   }
 
   /** Uses the whole target. If that succeeds, the cluster keeps the password from then on. */
-  async spend<Outcome extends Result<unknown>>(target: Target, id: string | undefined, use: (whole: Target) => Promise<Outcome>): Promise<Outcome | Result<never, 'auth-failed'>> {
+  async spend<Outcome extends Result<unknown>>(
+    target: Target,
+    id: string | undefined,
+    use: (whole: Target) => Promise<Outcome>,
+  ): Promise<Outcome | Result<never, 'auth-failed'>> {
     const whole = await this.complete(target, id)
     const outcome = whole.ok ? await use(whole.value) : whole
     if (outcome.ok) this.drop(id)
@@ -53,6 +64,8 @@ export class HeldSecrets {
   async complete(target: Target, id: string | undefined): Promise<Result<Target, 'auth-failed'>> {
     if (id === undefined || target.auth === null) return ok(target)
     const password = (await this.open(id))?.password ?? null
-    return password === null ? fail('auth-failed', 'The pasted password is no longer held.', 'Enter it again.') : ok({ ...target, auth: { ...target.auth, password } })
+    return password === null
+      ? fail('auth-failed', 'The pasted password is no longer held.', 'Enter it again.')
+      : ok({ ...target, auth: { ...target.auth, password } })
   }
 }

@@ -1,4 +1,7 @@
-/** The groups of one member from round to round. Derivation skips a group whose object it has seen, so an object is kept while nothing in it changes. */
+/**
+ * The groups of one member from round to round. Derivation skips a group whose object it has seen, so an object is kept
+ * while nothing in it changes.
+ */
 import type { GroupObservation, Ineligibility, MemberClaim } from '../../../core/observation'
 
 /** `key` holds all that the group is made of, so that `make` is called only for news. */
@@ -19,12 +22,15 @@ export class KeptGroups {
 
   /** The very same list if no group has changed. */
   after(drafts: readonly GroupDraft[]): readonly GroupObservation[] {
-    this.#kept = new Map(drafts.map(({ groupId, key, make }) => {
-      const before = this.#kept.get(groupId)
-      return [groupId, before?.key === key ? before : { key, group: make() }]
-    }))
+    this.#kept = new Map(
+      drafts.map(({ groupId, key, make }) => {
+        const before = this.#kept.get(groupId)
+        return [groupId, before?.key === key ? before : { key, group: make() }]
+      }),
+    )
     const groups = Array.from(this.#kept.values(), ({ group }) => group)
-    if (groups.length !== this.#groups.length || groups.some((group, at) => group !== this.#groups[at])) this.#groups = groups
+    if (groups.length !== this.#groups.length || groups.some((group, at) => group !== this.#groups[at]))
+      this.#groups = groups
     return this.#groups
   }
 

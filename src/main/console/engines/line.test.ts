@@ -2,7 +2,11 @@ import { expect, test, vi } from 'vitest'
 import { Line } from './line'
 
 test('TLS ends before the connection under it, or Node would crash in a handshake that still runs', () => {
-  const line = new Line('127.0.0.1:1', { tls: { ca: null, certificate: null, key: null, serverName: null }, auth: null, tunnel: null })
+  const line = new Line('127.0.0.1:1', {
+    tls: { ca: null, certificate: null, key: null, serverName: null },
+    auth: null,
+    tunnel: null,
+  })
   const plain = line.plain()
   const [under, over] = [vi.spyOn(plain, 'destroy'), vi.spyOn(line.secure(plain), 'destroy')]
   line.close()

@@ -1,4 +1,7 @@
-/** The way to one member. A driver makes all its connections here, so that each goes through the tunnel, is bounded, and ends with the line. */
+/**
+ * The way to one member. A driver makes all its connections here, so that each goes through the tunnel, is bounded, and
+ * ends with the line.
+ */
 import { connect, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls, type ConnectionOptions, type TLSSocket } from 'node:tls'
@@ -63,17 +66,33 @@ export class Line {
     // Unlike `on`, this does not start the flow of data before the reader is there.
     socket.prependListener('data', (part: Buffer | string) => {
       this.#bytes += part.length
-      if (this.#bytes > this.answerBytesMax) socket.destroy(this.cut = new TroubleError(tooLarge(this.endpoint, this.answerBytesMax)))
+      if (this.#bytes > this.answerBytesMax)
+        socket.destroy((this.cut = new TroubleError(tooLarge(this.endpoint, this.answerBytesMax))))
     })
-    socket.once('secureConnect', () => { [this.certificateEndsAtMs, this.shookHandsAtMs] = [chainEndOf(socket), performance.now()] })
+    socket.once('secureConnect', () => {
+      ;[this.certificateEndsAtMs, this.shookHandsAtMs] = [chainEndOf(socket), performance.now()]
+    })
     return socket.on('error', () => undefined).once('close', () => this.#open.delete(held))
   }
 
-  /** Reads pages over HTTP, from the member's own port or from another one of its host. `isPlain`: that port has no TLS, even if the cluster has. */
-  pages({ port = this.port, isPlain = false, ...options }: PageOptions & { readonly port?: number; readonly isPlain?: boolean } = {}): PageReader {
+  /**
+   * Reads pages over HTTP, from the member's own port or from another one of its host. `isPlain`: that port has no TLS,
+   * even if the cluster has.
+   */
+  pages({
+    port = this.port,
+    isPlain = false,
+    ...options
+  }: PageOptions & { readonly port?: number; readonly isPlain?: boolean } = {}): PageReader {
     const other = port === this.port ? undefined : this.access.tunnels?.open({ host: this.host, port })
     const tunnel = other === undefined ? this.access.tunnel : this.#hold(other)
-    return this.#hold(new PageReader(this.endpoint.replace(/\d+$/, String(port)), { tls: isPlain ? null : this.access.tls, tunnel }, options))
+    return this.#hold(
+      new PageReader(
+        this.endpoint.replace(/\d+$/, String(port)),
+        { tls: isPlain ? null : this.access.tls, tunnel },
+        options,
+      ),
+    )
   }
 
   /** A line to another host that is reached in the same way. It ends with this line at the latest. */
@@ -92,7 +111,8 @@ export class Line {
 
   close(): void {
     this.#isClosed = true
-    // TLS ends before the connection under it. The other way round, Node frees the TLS state at once, and crashes if a handshake still runs in it.
+    // TLS ends before the connection under it. The other way round, Node frees the TLS state at once, and crashes if a
+    // handshake still runs in it.
     for (const each of [...this.#open].reverse()) each.close()
     this.#open.clear()
   }

@@ -1,19 +1,38 @@
 import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { afterAnswer, expectedOf, newMembership, targetsOf, type Heard, type KnownMember, type Membership } from './membership'
+import {
+  afterAnswer,
+  expectedOf,
+  newMembership,
+  targetsOf,
+  type Heard,
+  type KnownMember,
+  type Membership,
+} from './membership'
 
-const member = (id: string, more: Partial<KnownMember> = {}): KnownMember => ({ id, name: `n-${id}`, addresses: [`${id}.example:2379`], voter: true, ...more })
+const member = (id: string, more: Partial<KnownMember> = {}): KnownMember => ({
+  id,
+  name: `n-${id}`,
+  addresses: [`${id}.example:2379`],
+  voter: true,
+  ...more,
+})
 const abc = [member('a'), member('b'), member('c')]
-const says = (memberId: string, members: readonly KnownMember[] | null, endpoint = `${memberId}.example:2379`): Heard => ({ endpoint,
-  clusterId: 'cafe', memberId, members })
-const after = (start: Membership, ...answers: Heard[]): Membership => answers.reduce((known, answer) => afterAnswer(known, answer), start)
+const says = (
+  memberId: string,
+  members: readonly KnownMember[] | null,
+  endpoint = `${memberId}.example:2379`,
+): Heard => ({ endpoint, clusterId: 'cafe', memberId, members })
+const after = (start: Membership, ...answers: Heard[]): Membership =>
+  answers.reduce((known, answer) => afterAnswer(known, answer), start)
 const ids = (membership: Membership): string[] => expectedOf(membership).map((each) => each.id)
 
 describe('before anybody answers', () => {
   test('the endpoints given stand for the members', () => {
     expect(expectedOf(newMembership(['n10:1', 'n2:1'])).map(({ name }) => name)).toEqual(['n2:1', 'n10:1'])
     expect(expectedOf(newMembership(['x:1', 'y:2', 'x:1']))).toEqual([
-      { id: 'x:1', name: 'x:1', endpoint: 'x:1', voter: true }, { id: 'y:2', name: 'y:2', endpoint: 'y:2', voter: true },
+      { id: 'x:1', name: 'x:1', endpoint: 'x:1', voter: true },
+      { id: 'y:2', name: 'y:2', endpoint: 'y:2', voter: true },
     ])
   })
 })
@@ -24,12 +43,17 @@ describe('once one member answers', () => {
   test('all members are expected by their own ids, the silent ones too', () => {
     const membership = after(given, says('a', abc))
     expect(ids(membership)).toEqual(['a', 'b', 'c'])
-    expect(targetsOf(membership).map((target) => target.endpoint)).toEqual(['a.example:2379', 'b.example:2379', 'c.example:2379'])
+    expect(targetsOf(membership).map((target) => target.endpoint)).toEqual([
+      'a.example:2379',
+      'b.example:2379',
+      'c.example:2379',
+    ])
   })
 
   test('members that were not given are found', () => {
-    expect(targetsOf(after(newMembership(['a.example:2379']), says('a', abc))).map((target) => target.endpoint)).toEqual(['a.example:2379',
-      'b.example:2379', 'c.example:2379'])
+    expect(
+      targetsOf(after(newMembership(['a.example:2379']), says('a', abc))).map((target) => target.endpoint),
+    ).toEqual(['a.example:2379', 'b.example:2379', 'c.example:2379'])
   })
 
   test('a given endpoint that answered is where its member is asked, whatever the member advertises', () => {
@@ -40,7 +64,11 @@ describe('once one member answers', () => {
   test('an endpoint of which nobody knows whose it is is asked on, and is no further voter', () => {
     const membership = after(newMembership(['a.example:2379', 'alias:1']), says('a', abc))
     expect(ids(membership)).toEqual(['a', 'b', 'c'])
-    expect(targetsOf(membership).filter((target) => target.memberId === null).map((target) => target.endpoint)).toEqual(['alias:1'])
+    expect(
+      targetsOf(membership)
+        .filter((target) => target.memberId === null)
+        .map((target) => target.endpoint),
+    ).toEqual(['alias:1'])
     const known = after(membership, says('b', abc, 'alias:1'))
     expect(targetsOf(known).find((target) => target.nodeId === 'b')?.endpoint).toBe('alias:1')
     expect(targetsOf(known)).toHaveLength(3)
@@ -49,7 +77,10 @@ describe('once one member answers', () => {
   test('localhost and 127.0.0.1 are one address', () => {
     const local = [member('a', { addresses: ['127.0.0.1:1'] }), member('b', { addresses: ['127.0.0.1:2'] })]
     const membership = after(newMembership(['localhost:1', 'localhost:2']), says('a', local, 'localhost:1'))
-    expect(targetsOf(membership).map((target) => [target.nodeId, target.endpoint])).toEqual([['a', 'localhost:1'], ['b', 'localhost:2']])
+    expect(targetsOf(membership).map((target) => [target.nodeId, target.endpoint])).toEqual([
+      ['a', 'localhost:1'],
+      ['b', 'localhost:2'],
+    ])
   })
 
   test('the same answer again changes nothing, not even the object', () => {
@@ -86,10 +117,12 @@ describe('a member that is removed', () => {
   })
 
   test('nobody is forgotten in silence: without a majority for a smaller list, every member stays', () => {
-    fc.assert(fc.property(fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 12 }), (tellers) => {
-      // Only one member ever tells the smaller list; the others keep theirs.
-      const answers = tellers.map((teller) => says(teller, teller === 'a' ? ab : abc))
-      expect(ids(after(three, ...answers))).toEqual(['a', 'b', 'c'])
-    }))
+    fc.assert(
+      fc.property(fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 12 }), (tellers) => {
+        // Only one member ever tells the smaller list; the others keep theirs.
+        const answers = tellers.map((teller) => says(teller, teller === 'a' ? ab : abc))
+        expect(ids(after(three, ...answers))).toEqual(['a', 'b', 'c'])
+      }),
+    )
   })
 })

@@ -1,7 +1,7 @@
 /**
- * Which members a cluster is expected to have, and at which endpoint each is asked. Pure. Engines forget the dead and each
- * member knows only its own member list; this remembers them, and lets a member go only on a majority's word, or on the user's if the
- * engine has no agreed list.
+ * Which members a cluster is expected to have, and at which endpoint each is asked. Pure. Engines forget the dead and
+ * each member knows only its own member list; this remembers them, and lets a member go only on a majority's word, or
+ * on the user's if the engine has no agreed list.
  */
 import { crc32, diff, utf8Encode } from '../../../core/base'
 import type { ExpectedMember } from '../../../core/observation'
@@ -49,18 +49,28 @@ export const endpointId = (endpoint: string): string => endpoint.slice(-NODE_ID_
 
 /** The id of a member that its engine knows by a name, which may be too long for an id. */
 export const idOfName = (name: string): string =>
-  (name.length <= NODE_ID_CHARACTERS_MAX ? name : `${name.slice(0, NODE_ID_CHARACTERS_MAX - 9)}~${crc32(utf8Encode(name)).toString(16)}`)
+  name.length <= NODE_ID_CHARACTERS_MAX
+    ? name
+    : `${name.slice(0, NODE_ID_CHARACTERS_MAX - 9)}~${crc32(utf8Encode(name)).toString(16)}`
 
-export const canonical = (endpoint: string): string => endpoint.toLowerCase().replace(/^(localhost|\[::1\]):/, '127.0.0.1:')
+export const canonical = (endpoint: string): string =>
+  endpoint.toLowerCase().replace(/^(localhost|\[::1\]):/, '127.0.0.1:')
 const sameAddress = (a: string, b: string): boolean => canonical(a) === canonical(b)
 
-export const endpointAt = (host: string, port: number | string): string => `${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`
+export const endpointAt = (host: string, port: number | string): string =>
+  `${host.includes(':') && !host.startsWith('[') ? `[${host}]` : host}:${port}`
 
 /** The member that another one means by this host:port. */
-export const memberAt = (known: readonly KnownMember[], endpoint: string): KnownMember | undefined => known.find(({ addresses }) => addresses.some((each) => sameAddress(each, endpoint)))
+export const memberAt = (known: readonly KnownMember[], endpoint: string): KnownMember | undefined =>
+  known.find(({ addresses }) => addresses.some((each) => sameAddress(each, endpoint)))
 
 export const newMembership = (given: readonly string[]): Membership => ({
-  engineClusterId: null, given: [...new Set(given)], members: [], answeredAt: {}, lists: {}, removed: [],
+  engineClusterId: null,
+  given: [...new Set(given)],
+  members: [],
+  answeredAt: {},
+  lists: {},
+  removed: [],
 })
 
 function endpointOf(membership: Membership, member: KnownMember): string {
@@ -86,14 +96,18 @@ export function targetsOf(membership: Membership): readonly Place[] {
 
 /** The members, each with the user's endpoints at which it answered. */
 export const knownIn = ({ members, given, answeredAt }: Membership): readonly KnownMember[] =>
-  members.map((member) => ({ ...member, addresses: [...given.filter((endpoint) => answeredAt[endpoint] === member.id), ...member.addresses] }))
+  members.map((member) => ({
+    ...member,
+    addresses: [...given.filter((endpoint) => answeredAt[endpoint] === member.id), ...member.addresses],
+  }))
 
 /** Engines list members by id. People look for n2 before n10. */
 const BY_NAME = new Intl.Collator('en', { numeric: true })
 
 /**
- * The members that must be shown. Before any member list is known, the endpoints given; afterwards the members: an endpoint that is
- * nobody's known address is asked on, but is not counted as one more voter. If the engine forgets members, the user's list counts as well.
+ * The members that must be shown. Before any member list is known, the endpoints given; afterwards the members: an
+ * endpoint that is nobody's known address is asked on, but is not counted as one more voter. If the engine forgets
+ * members, the user's list counts as well.
  */
 export function expectedOf(membership: Membership, forgetsMembers = false): readonly ExpectedMember[] {
   const voterOf = new Map(membership.members.map((member) => [member.id, member.voter]))
@@ -101,13 +115,19 @@ export function expectedOf(membership: Membership, forgetsMembers = false): read
     .filter((target) => forgetsMembers || target.memberId !== null || membership.members.length === 0)
     .sort((one, other) => BY_NAME.compare(one.name, other.name))
     .map((target) => ({
-      id: target.nodeId, name: target.name, endpoint: target.endpoint,
+      id: target.nodeId,
+      name: target.name,
+      endpoint: target.endpoint,
       voter: target.memberId === null ? true : (voterOf.get(target.memberId) ?? true),
     }))
 }
 
 type List = Membership['lists'][string]
-export const listKey = (list: List): string => list.map((each) => `${each.id}${each.voter ? '' : '*'}`).sort().join(' ')
+export const listKey = (list: List): string =>
+  list
+    .map((each) => `${each.id}${each.voter ? '' : '*'}`)
+    .sort()
+    .join(' ')
 
 /** The member list that a majority of its own voters tell; null if there is none. */
 function confirmedList(lists: Membership['lists']): List | null {
@@ -132,7 +152,9 @@ function withList(membership: Membership, teller: string, told: readonly KnownMe
   const lists = { ...membership.lists, [teller]: told.map(({ id, voter }) => ({ id, voter })) }
   const confirmed = confirmedList(lists)
   const confirmedIds = confirmed === null ? null : new Set(confirmed.map((each) => each.id))
-  const current = told.filter((member) => confirmedIds?.has(member.id) === true || !membership.removed.includes(member.id))
+  const current = told.filter(
+    (member) => confirmedIds?.has(member.id) === true || !membership.removed.includes(member.id),
+  )
   const toldById = new Map(current.map((member) => [member.id, member]))
   const kept = membership.members.map((member) => {
     const now = toldById.get(member.id) ?? member
@@ -143,25 +165,39 @@ function withList(membership: Membership, teller: string, told: readonly KnownMe
   const staying = confirmedIds === null ? all : all.filter((member) => confirmedIds.has(member.id))
   const members = staying.slice(0, MEMBERS_MAX)
   const gone = all.filter((member) => !staying.includes(member)).map((member) => member.id)
-  const removed = [...membership.removed.filter((id) => confirmedIds?.has(id) !== true && !gone.includes(id)), ...gone].slice(-REMOVED_MAX)
+  const removed = [
+    ...membership.removed.filter((id) => confirmedIds?.has(id) !== true && !gone.includes(id)),
+    ...gone,
+  ].slice(-REMOVED_MAX)
   const present = new Set(members.map((member) => member.id))
   return {
-    ...membership, members, removed,
+    ...membership,
+    members,
+    removed,
     lists: Object.fromEntries(Object.entries(lists).filter(([id]) => present.has(id))),
     answeredAt: Object.fromEntries(Object.entries(membership.answeredAt).filter(([, id]) => !removed.includes(id))),
   }
 }
 
-/** Adds what a member tells, and drops nobody. A member's own word decides on its name and notes, and the endpoint at which it answered is tried first. */
+/**
+ * Adds what a member tells, and drops nobody. A member's own word decides on its name and notes, and the endpoint at
+ * which it answered is tried first.
+ */
 function withAdded(membership: Membership, { memberId, endpoint, members: told }: Heard): Membership {
   const members = new Map(membership.members.map((member) => [member.id, member]))
   const add = ({ id, name, addresses, voter, notes }: KnownMember, isOwnWord: boolean): void => {
     const before = members.get(id)
     if (before === undefined && members.size >= MEMBERS_MAX) return
     const all = [...new Set([...(before?.addresses ?? []), ...addresses])].slice(0, ADDRESSES_MAX)
-    members.set(id, before === undefined || isOwnWord ? { id, name, voter, addresses: all, ...(notes && { notes }) } : { ...before, addresses: all })
+    members.set(
+      id,
+      before === undefined || isOwnWord
+        ? { id, name, voter, addresses: all, ...(notes && { notes }) }
+        : { ...before, addresses: all },
+    )
   }
-  const own = told?.find(({ id }) => id === memberId) ?? members.get(memberId) ?? { id: memberId, name: '', addresses: [], voter: true }
+  const own = told?.find(({ id }) => id === memberId) ??
+    members.get(memberId) ?? { id: memberId, name: '', addresses: [], voter: true }
   add({ ...own, addresses: membership.given.includes(endpoint) ? own.addresses : [endpoint, ...own.addresses] }, true)
   for (const member of told ?? []) add(member, false)
   return { ...membership, members: [...members.values()] }
@@ -170,15 +206,33 @@ function withAdded(membership: Membership, { memberId, endpoint, members: told }
 /** Without a member that the user has removed, and without the endpoints that were given for it. */
 export function without(membership: Membership, nodeId: string): Membership {
   const endpoint = targetsOf(membership).find((each) => each.nodeId === nodeId)?.endpoint
-  const given = membership.given.filter((each) => (membership.answeredAt[each] ?? (each === endpoint ? nodeId : '')) !== nodeId)
-  return { ...membership, given, members: membership.members.filter(({ id }) => id !== nodeId), answeredAt: Object.fromEntries(Object.entries(membership.answeredAt).filter(([, id]) => id !== nodeId)) }
+  const given = membership.given.filter(
+    (each) => (membership.answeredAt[each] ?? (each === endpoint ? nodeId : '')) !== nodeId,
+  )
+  return {
+    ...membership,
+    given,
+    members: membership.members.filter(({ id }) => id !== nodeId),
+    answeredAt: Object.fromEntries(Object.entries(membership.answeredAt).filter(([, id]) => id !== nodeId)),
+  }
 }
 
 /** What is known after the members were named at an endpoint that does not tell whose it is. */
-export function afterEntrance(membership: Membership, { endpoint, clusterId, members: told }: Omit<Heard, 'memberId'>): Membership {
+export function afterEntrance(
+  membership: Membership,
+  { endpoint, clusterId, members: told }: Omit<Heard, 'memberId'>,
+): Membership {
   if (told === null || told.length === 0 || !membership.given.includes(endpoint)) return membership
-  const members = [...membership.members, ...told.filter(({ id }) => !membership.members.some((each) => each.id === id))].slice(0, MEMBERS_MAX)
-  return { ...membership, members, engineClusterId: membership.engineClusterId ?? clusterId, answeredAt: { ...membership.answeredAt, [endpoint]: ENTRANCE } }
+  const members = [
+    ...membership.members,
+    ...told.filter(({ id }) => !membership.members.some((each) => each.id === id)),
+  ].slice(0, MEMBERS_MAX)
+  return {
+    ...membership,
+    members,
+    engineClusterId: membership.engineClusterId ?? clusterId,
+    answeredAt: { ...membership.answeredAt, [endpoint]: ENTRANCE },
+  }
 }
 
 /** What is known after one member answered. The very same object where nothing changed. */
@@ -188,10 +242,18 @@ export function afterAnswer(membership: Membership, answer: Heard, forgetsMember
     ...membership,
     engineClusterId: membership.engineClusterId ?? answer.clusterId,
     // A member that announces no address is asked where a hint has led to it.
-    members: membership.members.map((each) => (each.id === answer.memberId && each.addresses.length === 0 && !isGiven ? { ...each, addresses: [answer.endpoint] } : each)),
+    members: membership.members.map((each) =>
+      each.id === answer.memberId && each.addresses.length === 0 && !isGiven
+        ? { ...each, addresses: [answer.endpoint] }
+        : each,
+    ),
     answeredAt: isGiven ? { ...membership.answeredAt, [answer.endpoint]: answer.memberId } : membership.answeredAt,
   }
   const unheard = answer.members === null || membership.removed.includes(answer.memberId)
-  const next = forgetsMembers ? withAdded(located, answer) : unheard ? located : withList(located, answer.memberId, answer.members ?? [])
+  const next = forgetsMembers
+    ? withAdded(located, answer)
+    : unheard
+      ? located
+      : withList(located, answer.memberId, answer.members ?? [])
   return diff(membership, next) === undefined ? membership : next
 }

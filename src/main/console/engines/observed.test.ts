@@ -9,26 +9,62 @@ import { driverOf } from './session'
 import { noSecrets, refused, TroubleError, type Trouble } from './trouble'
 
 const member = (id: string) => ({ id, name: id, addresses: [`${id}:1`], voter: true })
-const says = (memberId: string, more: Partial<Answer> = {}): Answer => ({ clusterId: 'one', memberId, members: [member(memberId)], said: saidWith({ rttMs: 1, groups: [], version: '1' }), ...more })
+const says = (memberId: string, more: Partial<Answer> = {}): Answer => ({
+  clusterId: 'one',
+  memberId,
+  members: [member(memberId)],
+  said: saidWith({ rttMs: 1, groups: [], version: '1' }),
+  ...more,
+})
 
 function clusterOf(endpoints: string[], answers: Record<string, Answer>, withheld: Trouble | null = null) {
   const [asked, clock] = [[] as string[], { nowMs: 0 }]
   const engine: Engine = {
-    id: 'toy', name: 'Toy', tls: { scheme: 'toys' }, defaultPort: 1, fields: [], rules: [], greeting: { send: '', pattern: /toy/ }, forgetsMembers: true,
-    driver: async () => driverOf(engine, ({ endpoint }) => ({ read: async () => {
-      asked.push(endpoint)
-      const answer = answers[endpoint]
-      if (answer === undefined) throw new TroubleError(refused(endpoint))
-      return answer
-    } })),
+    id: 'toy',
+    name: 'Toy',
+    tls: { scheme: 'toys' },
+    defaultPort: 1,
+    fields: [],
+    rules: [],
+    greeting: { send: '', pattern: /toy/ },
+    forgetsMembers: true,
+    driver: async () =>
+      driverOf(engine, ({ endpoint }) => ({
+        read: async () => {
+          asked.push(endpoint)
+          const answer = answers[endpoint]
+          if (answer === undefined) throw new TroubleError(refused(endpoint))
+          return answer
+        },
+      })),
   }
-  const cluster = new ObservedCluster({ clusterId: 'c', engine, target: { endpoints, tls: null, auth: null }, tls: null, tunnels: null, withheld, nowMs: () => clock.nowMs, timeoutMs: 60_000 })
+  const cluster = new ObservedCluster({
+    clusterId: 'c',
+    engine,
+    target: { endpoints, tls: null, auth: null },
+    tls: null,
+    tunnels: null,
+    withheld,
+    nowMs: () => clock.nowMs,
+    timeoutMs: 60_000,
+  })
   onTestFinished(() => cluster.close())
-  return { cluster, asked, clock, seen: () => Object.fromEntries(cluster.moment().observations.map(({ nodeId, reachability }) => [nodeId, reachability])) }
+  return {
+    cluster,
+    asked,
+    clock,
+    seen: () =>
+      Object.fromEntries(cluster.moment().observations.map(({ nodeId, reachability }) => [nodeId, reachability])),
+  }
 }
 
 test('hints lead from member to member; one that leads nowhere, or to another cluster, is not shown and is tried seldom', async () => {
-  const { cluster, asked, clock, seen } = clusterOf(['a:1'], { 'a:1': says('a', { hints: ['b:1', 'none:1', 'x:1', 'no endpoint'] }), 'b:1': says('b', { hints: ['c:1'] }), 'c:1': says('c'), 'x:1': says('x', { clusterId: 'other' }) })
+  const { cluster, asked, clock, seen } = clusterOf(['a:1'], {
+    'a:1': says('a', { hints: ['b:1', 'none:1', 'x:1', 'no endpoint'] }),
+    'b:1': says('b', { hints: ['c:1'] }),
+    'c:1': says('c'),
+    'x:1': says('x', { clusterId: 'other' }),
+  })
   await cluster.discover()
   expect(seen()).toEqual({ a: 'ok', b: 'ok', c: 'ok' })
   expect(asked.filter((each) => each.startsWith('no'))).toEqual(['none:1'])
@@ -45,7 +81,10 @@ test('a member under a second address is one member', async () => {
 
 test('a member that repeats an old list is asked again in the same round, unless another member has just read the same list', async () => {
   const [two, three] = [['a', 'b'].map(member), ['a', 'b', 'c'].map(member)]
-  const answers: Record<string, Answer> = { 'a:1': says('a', { members: two }), 'b:1': says('b', { members: two, repeatsMembers: true }) }
+  const answers: Record<string, Answer> = {
+    'a:1': says('a', { members: two }),
+    'b:1': says('b', { members: two, repeatsMembers: true }),
+  }
   const { cluster, asked } = clusterOf(['a:1'], answers)
   const timesAskedB = async (): Promise<number> => {
     asked.length = 0
@@ -83,7 +122,10 @@ test('a cluster that is detached while its members are discovered connects to no
 
 test('a repeated list is doubted if it is of another version than the one that was just read', async () => {
   const members = ['a', 'b'].map(member)
-  const answers: Record<string, Answer> = { 'a:1': says('a', { members, membersVersion: '1' }), 'b:1': says('b', { members, membersVersion: '1', repeatsMembers: true }) }
+  const answers: Record<string, Answer> = {
+    'a:1': says('a', { members, membersVersion: '1' }),
+    'b:1': says('b', { members, membersVersion: '1', repeatsMembers: true }),
+  }
   const { cluster, asked } = clusterOf(['a:1'], answers)
   await cluster.discover()
   answers['a:1'] = says('a', { members, membersVersion: '2' })
@@ -101,7 +143,10 @@ test('an address of the user that never answers is shown as a member', async () 
 })
 
 test('a member that the engine forgot stays, and can be removed once nobody names it', async () => {
-  const answers: Record<string, Answer> = { 'a:1': says('a', { members: [member('a'), member('b')] }), 'b:1': says('b') }
+  const answers: Record<string, Answer> = {
+    'a:1': says('a', { members: [member('a'), member('b')] }),
+    'b:1': says('b'),
+  }
   const { cluster, seen } = clusterOf(['a:1'], answers)
   await cluster.discover()
   delete answers['b:1']
@@ -116,7 +161,11 @@ test('a member that the engine forgot stays, and can be removed once nobody name
 })
 
 test('an endpoint that does not tell whose it is stands for a member, until it names the members', async () => {
-  const answers = { 'alias:1': says('', { memberId: null, clusterId: null, members: null }), 'a:1': says('a'), 'b:1': says('b') }
+  const answers = {
+    'alias:1': says('', { memberId: null, clusterId: null, members: null }),
+    'a:1': says('a'),
+    'b:1': says('b'),
+  }
   const { cluster, seen } = clusterOf(['alias:1'], answers)
   await cluster.discover()
   expect(seen()).toEqual({ 'alias:1': 'ok' })
@@ -126,20 +175,36 @@ test('an endpoint that does not tell whose it is stands for a member, until it n
 })
 
 test('a first look waits for a member that has more to tell, and keeps its notes and its label', async () => {
-  const moreToTell = new Promise<void>((resolve) => setTimeout(() => {
-    answers['a:1'] = says('a', { members: [{ ...member('a'), notes: { group: 'west' } }, member('b')], label: 'Toy 1 in a box' })
-    resolve()
-  }, 100))
-  const answers: Record<string, Answer> = { 'a:1': says('a', { moreToTell }), 'b:1': says('b', { members: [{ ...member('a'), notes: { group: 'east' } }] }) }
+  const moreToTell = new Promise<void>((resolve) =>
+    setTimeout(() => {
+      answers['a:1'] = says('a', {
+        members: [{ ...member('a'), notes: { group: 'west' } }, member('b')],
+        label: 'Toy 1 in a box',
+      })
+      resolve()
+    }, 100),
+  )
+  const answers: Record<string, Answer> = {
+    'a:1': says('a', { moreToTell }),
+    'b:1': says('b', { members: [{ ...member('a'), notes: { group: 'east' } }] }),
+  }
   const { cluster, seen } = clusterOf(['a:1'], answers)
   await cluster.discover()
-  expect([seen(), cluster.membership.members[0]?.notes, cluster.engine]).toEqual([{ a: 'ok', b: 'ok' }, { group: 'west' }, 'Toy 1 in a box'])
+  expect([seen(), cluster.membership.members[0]?.notes, cluster.engine]).toEqual([
+    { a: 'ok', b: 'ok' },
+    { group: 'west' },
+    'Toy 1 in a box',
+  ])
 })
 
 test('a member without an address does not ask for one that the user has given already', async () => {
-  const { cluster } = clusterOf(['a:1', 'dead:1'], { 'a:1': says('a', { members: [member('a'), { ...member('b'), addresses: [] }] }) })
+  const { cluster } = clusterOf(['a:1', 'dead:1'], {
+    'a:1': says('a', { members: [member('a'), { ...member('b'), addresses: [] }] }),
+  })
   await cluster.discover()
-  expect(cluster.moment().observations.find(({ nodeId }) => nodeId === 'b')?.reason).toContain('It may be the one at dead:1, where no member has answered.')
+  expect(cluster.moment().observations.find(({ nodeId }) => nodeId === 'b')?.reason).toContain(
+    'It may be the one at dead:1, where no member has answered.',
+  )
 })
 
 test('a password that was not kept is not said to be rejected', async () => {
@@ -147,6 +212,7 @@ test('a password that was not kept is not said to be rejected', async () => {
   await cluster.observeAll()
   const { sentence, issues } = derive(cluster.moment(), 0)
   expect([sentence, ...issues.map((each) => each.sentence)].map((each) => say(each))).toEqual([
-    'Unknown. The password or key was not kept on this machine; enter it again.', 'Quorate lacks the password or key for a:1.',
+    'Unknown. The password or key was not kept on this machine; enter it again.',
+    'Quorate lacks the password or key for a:1.',
   ])
 })

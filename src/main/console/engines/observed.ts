@@ -1,11 +1,31 @@
 /** A cluster that others run: every member is asked on its own, and what each says is passed on as it arrives. */
 import type { Target } from '../../../contract/engines'
 import { diff } from '../../../core/base'
-import { silentObservation, type ClusterMoment, type ExpectedMember, type NodeObservation } from '../../../core/observation'
+import {
+  silentObservation,
+  type ClusterMoment,
+  type ExpectedMember,
+  type NodeObservation,
+} from '../../../core/observation'
 import { isDialable } from './admitted'
 import type { About, Access, Answer, AskOutcome, Engine, Member } from './engine'
 import { DISCOVERY_ROUNDS_MAX, HINT_RETRY_MS, MEMBERS_MAX, OBSERVE_TIMEOUT_MS } from './limits'
-import { afterAnswer, afterEntrance, canonical, endpointId, expectedOf, knownIn, listKey, memberAt, newMembership, targetsOf, without, type Heard, type Membership, type Place } from './membership'
+import {
+  afterAnswer,
+  afterEntrance,
+  canonical,
+  endpointId,
+  expectedOf,
+  knownIn,
+  listKey,
+  memberAt,
+  newMembership,
+  targetsOf,
+  without,
+  type Heard,
+  type Membership,
+  type Place,
+} from './membership'
 import type { TlsMaterial } from './pem'
 import type { Tunnels } from './ports'
 import { connectMember } from './through'
@@ -30,7 +50,11 @@ export interface ObservedClusterOptions {
   readonly onMembership?: (membership: Membership) => void
 }
 
-const rollOf = (membership: Membership, { forgetsMembers }: Engine) => ({ expected: expectedOf(membership, forgetsMembers), targets: targetsOf(membership), known: knownIn(membership) })
+const rollOf = (membership: Membership, { forgetsMembers }: Engine) => ({
+  expected: expectedOf(membership, forgetsMembers),
+  targets: targetsOf(membership),
+  known: knownIn(membership),
+})
 type Roll = ReturnType<typeof rollOf>
 
 export class ObservedCluster {
@@ -39,8 +63,13 @@ export class ObservedCluster {
   readonly #asking = new Map<string, Promise<NodeObservation>>()
   readonly #latest = new Map<string, NodeObservation>()
   /** By member: what its last answer told beside the observation. */
-  readonly #named = new Map<string, Pick<Answer, 'members' | 'hints' | 'moreToTell' | 'label' | 'repeatsMembers' | 'membersVersion' | 'canaryGroupId'>>()
-  /** By member: its last word on who is who, if that left the membership as it is. The same word again needs no work. */
+  readonly #named = new Map<
+    string,
+    Pick<Answer, 'members' | 'hints' | 'moreToTell' | 'label' | 'repeatsMembers' | 'membersVersion' | 'canaryGroupId'>
+  >()
+  /**
+   * By member: its last word on who is who, if that left the membership as it is. The same word again needs no work.
+   */
   readonly #agreed = new Map<string, Heard>()
   /** When each hint was last followed. */
   readonly #hintTriedAtMs = new Map<string, number>()
@@ -81,13 +110,21 @@ export class ObservedCluster {
 
   /** Undefined unless several groups take writes. */
   get canaryGroupId(): string | undefined {
-    return [...this.#named].find(([id, { canaryGroupId }]) => canaryGroupId !== undefined && this.#latest.get(id)?.reachability === 'ok')?.[1].canaryGroupId
+    return [...this.#named].find(
+      ([id, { canaryGroupId }]) => canaryGroupId !== undefined && this.#latest.get(id)?.reachability === 'ok',
+    )?.[1].canaryGroupId
   }
 
   /** For a connection beside the polls; the caller closes its tunnel. Null if the member may not get the password. */
   accessTo(endpoint: string, auth = this.#options.target.auth): Access | null {
-    const { tls, tunnels, target: { options } } = this.#options
-    return this.#mayGet(auth, endpoint) ? { tls, auth, options, tunnel: tunnels?.open(splitEndpoint(endpoint)) ?? null, ...(tunnels && { tunnels }) } : null
+    const {
+      tls,
+      tunnels,
+      target: { options },
+    } = this.#options
+    return this.#mayGet(auth, endpoint)
+      ? { tls, auth, options, tunnel: tunnels?.open(splitEndpoint(endpoint)) ?? null, ...(tunnels && { tunnels }) }
+      : null
   }
 
   moment(): ClusterMoment {
@@ -103,31 +140,56 @@ export class ObservedCluster {
     this.#forgetUnused(targets)
     const { known } = this.#roll
     const told = await Promise.all(targets.map((target) => this.#observe(target)))
-    told.push(...await Promise.all(this.#doubted(known).map((target) => this.#observe(target))))
+    told.push(...(await Promise.all(this.#doubted(known).map((target) => this.#observe(target)))))
     const byNode = new Map(told.map((observation) => [observation.nodeId, observation]))
     const observations = this.expected.map((member) => byNode.get(member.id)).filter((each) => each !== undefined)
     const answering = observations.filter(({ reachability }) => reachability === 'ok')
-    this.#trails.judge(answering.map(({ nodeId: id, name, groups }) => ({ id, name, leads: groups.some(({ leaderId }) => leaderId === id) })), this.#options.nowMs())
+    this.#trails.judge(
+      answering.map(({ nodeId: id, name, groups }) => ({
+        id,
+        name,
+        leads: groups.some(({ leaderId }) => leaderId === id),
+      })),
+      this.#options.nowMs(),
+    )
     return observations
   }
 
-  /** Rounds until all members were asked that others tell of. Who was asked already is asked again, so that all words are of one time. */
+  /**
+   * Rounds until all members were asked that others tell of. Who was asked already is asked again, so that all words
+   * are of one time.
+   */
   async discover(): Promise<void> {
     for (let round = 0; round < DISCOVERY_ROUNDS_MAX && !this.#closed; round += 1) {
       const before = this.#membership
       await this.observeAll()
-      const awaited = [...this.#named.values()].flatMap(({ moreToTell }) => moreToTell ?? []).filter((each) => !this.#awaited.has(each))
+      const awaited = [...this.#named.values()]
+        .flatMap(({ moreToTell }) => moreToTell ?? [])
+        .filter((each) => !this.#awaited.has(each))
       for (const each of awaited) this.#awaited.add(each)
       await Promise.all(awaited)
       // Without an agreed list, a member's words for the others depend on who is known.
-      const hasNews = awaited.length > 0 || (this.#options.engine.forgetsMembers === true && this.#membership !== before)
-      if (!hasNews && this.#dueHints().length === 0 && this.expected.every(({ id, endpoint }) => this.#latest.get(id)?.source.endpoint === endpoint)) return
+      const hasNews =
+        awaited.length > 0 || (this.#options.engine.forgetsMembers === true && this.#membership !== before)
+      if (
+        !hasNews &&
+        this.#dueHints().length === 0 &&
+        this.expected.every(({ id, endpoint }) => this.#latest.get(id)?.source.endpoint === endpoint)
+      )
+        return
     }
   }
 
-  /** Takes a member off the list. Returns the name of a member that still has it, itself included; null if it was taken off. */
+  /**
+   * Takes a member off the list. Returns the name of a member that still has it, itself included; null if it was taken
+   * off.
+   */
   forget(nodeId: string): string | null {
-    const keeper = [...this.#latest.values()].find((each) => each.reachability === 'ok' && (each.nodeId === nodeId || this.#named.get(each.nodeId)?.members?.some(({ id }) => id === nodeId)))
+    const keeper = [...this.#latest.values()].find(
+      (each) =>
+        each.reachability === 'ok' &&
+        (each.nodeId === nodeId || this.#named.get(each.nodeId)?.members?.some(({ id }) => id === nodeId)),
+    )
     if (keeper === undefined) this.#keep(without(this.#membership, nodeId))
     return keeper?.name ?? null
   }
@@ -139,14 +201,20 @@ export class ObservedCluster {
   }
 
   /**
-   * Returns the members that have repeated an old list and must read it again. A repeated list counts only beside an equal one that was just read:
-   * else a change would go unseen, or look like members that disagree.
+   * Returns the members that have repeated an old list and must read it again. A repeated list counts only beside an
+   * equal one that was just read: else a change would go unseen, or look like members that disagree.
    */
   #doubted(knownBefore: Roll['known']): readonly Place[] {
-    const answering = this.#roll.targets.filter(({ nodeId }) => this.#latest.get(nodeId)?.reachability === 'ok' && this.#named.get(nodeId)?.members)
+    const answering = this.#roll.targets.filter(
+      ({ nodeId }) => this.#latest.get(nodeId)?.reachability === 'ok' && this.#named.get(nodeId)?.members,
+    )
     const repeating = answering.filter(({ nodeId }) => this.#named.get(nodeId)?.repeatsMembers)
     if (this.#closed || repeating.length === 0) return []
-    const lists = new Set(answering.map(({ nodeId }) => this.#named.get(nodeId)).map((told) => `${told?.membersVersion ?? ''} ${listKey(told?.members ?? [])}`))
+    const lists = new Set(
+      answering
+        .map(({ nodeId }) => this.#named.get(nodeId))
+        .map((told) => `${told?.membersVersion ?? ''} ${listKey(told?.members ?? [])}`),
+    )
     if (knownBefore === this.#roll.known && lists.size === 1 && repeating.length < answering.length) return []
     this.#roll = { ...this.#roll, known: [...this.#roll.known] }
     return repeating
@@ -155,9 +223,15 @@ export class ObservedCluster {
   #dueHints(): Place[] {
     const hinted = new Set([...this.#named.values()].flatMap(({ hints = [] }) => hints).slice(0, MEMBERS_MAX))
     for (const endpoint of this.#hintTriedAtMs.keys()) if (!hinted.has(endpoint)) this.#hintTriedAtMs.delete(endpoint)
-    const isNew = (endpoint: string): boolean => memberAt(this.#roll.known, endpoint) === undefined && !this.#membership.given.map(canonical).includes(canonical(endpoint))
-    const isDue = (endpoint: string): boolean => this.#asking.has(endpointId(endpoint)) || Math.abs(this.#options.nowMs() - (this.#hintTriedAtMs.get(endpoint) ?? -Infinity)) >= HINT_RETRY_MS
-    return [...hinted].filter((endpoint) => isNew(endpoint) && isDue(endpoint) && isDialable(endpoint)).map((endpoint) => ({ nodeId: endpointId(endpoint), name: endpoint, endpoint, memberId: null }))
+    const isNew = (endpoint: string): boolean =>
+      memberAt(this.#roll.known, endpoint) === undefined &&
+      !this.#membership.given.map(canonical).includes(canonical(endpoint))
+    const isDue = (endpoint: string): boolean =>
+      this.#asking.has(endpointId(endpoint)) ||
+      Math.abs(this.#options.nowMs() - (this.#hintTriedAtMs.get(endpoint) ?? -Infinity)) >= HINT_RETRY_MS
+    return [...hinted]
+      .filter((endpoint) => isNew(endpoint) && isDue(endpoint) && isDialable(endpoint))
+      .map((endpoint) => ({ nodeId: endpointId(endpoint), name: endpoint, endpoint, memberId: null }))
   }
 
   #observe(target: Place): Promise<NodeObservation> {
@@ -171,7 +245,8 @@ export class ObservedCluster {
   async #ask(target: Place): Promise<NodeObservation> {
     const { withheld, timeoutMs = OBSERVE_TIMEOUT_MS } = this.#options
     if (target.memberId === null) this.#hintTriedAtMs.set(target.endpoint, this.#options.nowMs())
-    const outcome: AskOutcome = withheld === null ? await this.#askAt(target, timeoutMs) : { ok: false, trouble: withheld }
+    const outcome: AskOutcome =
+      withheld === null ? await this.#askAt(target, timeoutMs) : { ok: false, trouble: withheld }
     const observation = this.#observationOf(outcome.ok ? target : this.#whose(target), outcome)
     // A stranger that does not answer stands for a member only as long as no member is known.
     const counts = this.expected.some((member) => member.id === observation.nodeId)
@@ -191,34 +266,57 @@ export class ObservedCluster {
   async #askAt(target: Place, timeoutMs: number): Promise<AskOutcome> {
     if (target.endpoint === '') {
       const unclaimed = this.#roll.targets.flatMap(({ memberId, endpoint }) => (memberId === null ? [endpoint] : []))
-      return { ok: false, trouble: trouble('unreachable', 'unknown', 'dns', `${target.name} announces no address for clients.`,
-        unclaimed.length > 0 ? `It may be the one at ${unclaimed.join(' or ')}, where no member has answered.` : 'It may be down, or may not have joined yet. If it has an address, give that beside the others.') }
+      return {
+        ok: false,
+        trouble: trouble(
+          'unreachable',
+          'unknown',
+          'dns',
+          `${target.name} announces no address for clients.`,
+          unclaimed.length > 0
+            ? `It may be the one at ${unclaimed.join(' or ')}, where no member has answered.`
+            : 'It may be down, or may not have joined yet. If it has an address, give that beside the others.',
+        ),
+      }
     }
     const member = this.#memberAt(target.endpoint)
     const outcome = await member.ask(timeoutMs, this.#roll.known)
-    return member.isTrusted || outcome.ok || outcome.trouble.step !== 'auth' ? outcome : { ok: false, trouble: notVouched(target.endpoint) }
+    return member.isTrusted || outcome.ok || outcome.trouble.step !== 'auth'
+      ? outcome
+      : { ok: false, trouble: notVouched(target.endpoint) }
   }
 
   #observationOf(target: Place, outcome: AskOutcome): NodeObservation {
     const about: About = {
-      clusterId: this.#options.clusterId, nodeId: target.nodeId, name: target.name, atMs: this.#options.nowMs(),
+      clusterId: this.#options.clusterId,
+      nodeId: target.nodeId,
+      name: target.name,
+      atMs: this.#options.nowMs(),
       source: { endpoint: target.endpoint, path: this.#options.tunnels === null ? 'direct' : 'ssh' },
     }
     if (!outcome.ok) {
       const { message, hint, lacksSecret, unreachedHost } = outcome.trouble
-      const reachability = outcome.trouble.reachability === 'refused' && this.#runsBehindClosedPort(target.nodeId) ? 'unknown' : outcome.trouble.reachability
+      const reachability =
+        outcome.trouble.reachability === 'refused' && this.#runsBehindClosedPort(target.nodeId)
+          ? 'unknown'
+          : outcome.trouble.reachability
       const clientAddress = this.#latest.get(target.nodeId)?.clientAddress
       return {
-        ...silentObservation(about, reachability, `${message} ${hint}`), ...(clientAddress !== undefined && { clientAddress }),
-        ...(lacksSecret && { lacksSecret }), ...(unreachedHost !== undefined && { unreachedHost }),
+        ...silentObservation(about, reachability, `${message} ${hint}`),
+        ...(clientAddress !== undefined && { clientAddress }),
+        ...(lacksSecret && { lacksSecret }),
+        ...(unreachedHost !== undefined && { unreachedHost }),
         ...(this.#membership.members.length === 0 && { isUnidentified: true }),
       }
     }
     const { clusterId, memberId, said, vouchesFor, trail, replaces = [], ...told } = outcome.answer
     const own = this.#membership.engineClusterId
     if (own !== null && clusterId !== null && own !== clusterId) {
-      return silentObservation(about, 'unknown',
-        `${target.endpoint} belongs to another cluster (${clusterId}, not ${own}). Detach the cluster and attach it again if that is meant.`)
+      return silentObservation(
+        about,
+        'unknown',
+        `${target.endpoint} belongs to another cluster (${clusterId}, not ${own}). Detach the cluster and attach it again if that is meant.`,
+      )
     }
     if (memberId === null) {
       this.#keep(afterEntrance(this.#membership, { endpoint: target.endpoint, clusterId, members: told.members }))
@@ -227,25 +325,48 @@ export class ObservedCluster {
       return { ...said, ...about, ...(members.length === 0 && given.length === 1 && { isUnidentified: true }) }
     }
     if (this.#membership.removed.includes(memberId)) {
-      return silentObservation(about, 'unknown', `${target.endpoint} answers as ${memberId}, which was removed from the cluster.`)
+      return silentObservation(
+        about,
+        'unknown',
+        `${target.endpoint} answers as ${memberId}, which was removed from the cluster.`,
+      )
     }
     this.#named.set(memberId, told)
     if (vouchesFor !== undefined) this.#keep(afterVouching(this.#membership, target.endpoint, vouchesFor))
-    this.#hear({ endpoint: target.endpoint, clusterId, memberId, members: told.members, dropsNobody: told.namesSome ?? this.#options.engine.forgetsMembers })
-    for (const { id } of this.#membership.members) if (id !== memberId && replaces.includes(id)) this.#keep(without(this.#membership, id))
+    this.#hear({
+      endpoint: target.endpoint,
+      clusterId,
+      memberId,
+      members: told.members,
+      dropsNobody: told.namesSome ?? this.#options.engine.forgetsMembers,
+    })
+    for (const { id } of this.#membership.members)
+      if (id !== memberId && replaces.includes(id)) this.#keep(without(this.#membership, id))
     if (target.memberId !== null && target.memberId !== memberId) {
-      return silentObservation(about, 'unknown',
-        `${target.endpoint} answers as another member (${memberId}). Its advertised address may be wrong, or a proxy stands before it.`)
+      return silentObservation(
+        about,
+        'unknown',
+        `${target.endpoint} answers as another member (${memberId}). Its advertised address may be wrong, or a proxy stands before it.`,
+      )
     }
     const name = this.#membership.members.find((member) => member.id === memberId)?.name ?? ''
     if (trail !== undefined) this.#trails.heard(memberId, trail, about.atMs)
     const wentBack = this.#trails.readingAt(about.atMs)
-    return { ...said, ...about, nodeId: memberId, name: name === '' ? memberId : name, ...(wentBack && { readings: [...(said.readings ?? []), wentBack] }) }
+    return {
+      ...said,
+      ...about,
+      nodeId: memberId,
+      name: name === '' ? memberId : name,
+      ...(wentBack && { readings: [...(said.readings ?? []), wentBack] }),
+    }
   }
 
   /** A closed management port proves no failure while the others report the member up. */
   #runsBehindClosedPort(nodeId: string): boolean {
-    const reports = this.#options.engine.isSidePort === true ? [...this.#latest.values()].map(({ peerStatus }) => peerStatus?.[nodeId]) : []
+    const reports =
+      this.#options.engine.isSidePort === true
+        ? [...this.#latest.values()].map(({ peerStatus }) => peerStatus?.[nodeId])
+        : []
     return reports.includes('up') && !reports.includes('down')
   }
 
@@ -268,16 +389,29 @@ export class ObservedCluster {
   }
 
   #mayGet(auth: Target['auth'], endpoint: string): boolean {
-    return this.#options.engine.hasHearsay !== true || auth === null || provesMembers(this.#options.tls) || isVouched(this.#membership, endpoint)
+    return (
+      this.#options.engine.hasHearsay !== true ||
+      auth === null ||
+      provesMembers(this.#options.tls) ||
+      isVouched(this.#membership, endpoint)
+    )
   }
 
   #memberAt(endpoint: string): Member & { readonly isTrusted: boolean } {
-    const { engine, tls, tunnels, target: { auth, dbAuth, options } } = this.#options
+    const {
+      engine,
+      tls,
+      tunnels,
+      target: { auth, dbAuth, options },
+    } = this.#options
     const isTrusted = this.#mayGet(auth, endpoint)
     const known = this.#members.get(endpoint)
     if (known?.isTrusted === isTrusted) return known
     known?.close()
-    const member = { ...connectMember(engine, endpoint, { tls, auth: isTrusted ? auth : null, dbAuth, options }, tunnels), isTrusted }
+    const member = {
+      ...connectMember(engine, endpoint, { tls, auth: isTrusted ? auth : null, dbAuth, options }, tunnels),
+      isTrusted,
+    }
     this.#members.set(endpoint, member)
     return member
   }

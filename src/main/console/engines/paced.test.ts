@@ -6,7 +6,16 @@ afterEach(() => void vi.useRealTimers())
 test('a page is due in every fourth round, sooner after a long pause, and at once when a sign changes', () => {
   vi.useFakeTimers({ toFake: ['performance'] })
   const isDue = everyFewRounds()
-  expect([1, 1, 1, 1, 1, 1, 2, 2].map((term) => isDue(term))).toEqual([true, false, false, false, true, false, true, false])
+  expect([1, 1, 1, 1, 1, 1, 2, 2].map((term) => isDue(term))).toEqual([
+    true,
+    false,
+    false,
+    false,
+    true,
+    false,
+    true,
+    false,
+  ])
   vi.advanceTimersByTime(20_000)
   expect(isDue(2)).toBe(true)
 })

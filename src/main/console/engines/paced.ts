@@ -1,4 +1,7 @@
-/** A page that may be large or slow. It is read in the background, so that no round of questions depends on it, and the more rarely the longer it takes. */
+/**
+ * A page that may be large or slow. It is read in the background, so that no round of questions depends on it, and the
+ * more rarely the longer it takes.
+ */
 
 /** A member spends at most a tenth of its time on the page. */
 const REST_FOR_EACH_MS = 9
@@ -14,15 +17,21 @@ const PACES = {
 } as const
 
 /**
- * Paces a page that is costly or rarely changes. The returned function is called once in each round. It is true in the first and then at the pace.
- * It is also true if one of `signs` differs from the round before: the page may have changed with it.
+ * Paces a page that is costly or rarely changes. The returned function is called once in each round. It is true in the
+ * first and then at the pace. It is also true if one of `signs` differs from the round before: the page may have
+ * changed with it.
  */
 export function everyFewRounds(pace: keyof typeof PACES = 'figures'): (...signs: readonly unknown[]) => boolean {
   const { rounds, msMax } = PACES[pace]
   let last = { rounds: Infinity, atMs: 0, signs: [] as readonly unknown[] }
   return (...signs) => {
     last.rounds += 1
-    if (last.rounds < rounds && performance.now() - last.atMs < msMax && signs.every((sign, i) => sign === last.signs[i])) return false
+    if (
+      last.rounds < rounds &&
+      performance.now() - last.atMs < msMax &&
+      signs.every((sign, i) => sign === last.signs[i])
+    )
+      return false
     last = { rounds: 0, atMs: performance.now(), signs }
     return true
   }
@@ -61,7 +70,10 @@ export class Paced<Value> {
 
   /** The reading that is under way is overdue, so the last one may no longer be true. */
   get hangs(): boolean {
-    return this.reading !== null && performance.now() - this.#askedAtMs > Math.max(HANGS_AFTER.ms, HANGS_AFTER.times * this.#tookMs)
+    return (
+      this.reading !== null &&
+      performance.now() - this.#askedAtMs > Math.max(HANGS_AFTER.ms, HANGS_AFTER.times * this.#tookMs)
+    )
   }
 
   /** The last reading, unless it began longer ago than this. */
@@ -80,17 +92,23 @@ export class Paced<Value> {
     if (this.reading !== null || (askedAtMs < this.#dueAtMs && !this.#isHurried)) return
     this.#isHurried = false
     this.#askedAtMs = askedAtMs
-    this.reading = this.#read().then(
-      (value) => { [this.latest, this.failure] = [{ value, askedAtMs }, null] },
-      (error: unknown) => { this.failure = error instanceof Error ? error : new Error(String(error)) },
-    ).finally(() => {
-      const tookMs = performance.now() - askedAtMs
-      // One slow reading tells of a stall. Two tell of a large page.
-      const restMs = this.#tookMs === Infinity ? 0 : REST_FOR_EACH_MS * Math.min(tookMs, this.#tookMs)
-      this.#dueAtMs = performance.now() + Math.min(REST_MS_MAX, Math.max(restMs, this.#restMsMin()))
-      this.#tookMs = tookMs
-      this.reading = null
-    })
+    this.reading = this.#read()
+      .then(
+        (value) => {
+          ;[this.latest, this.failure] = [{ value, askedAtMs }, null]
+        },
+        (error: unknown) => {
+          this.failure = error instanceof Error ? error : new Error(String(error))
+        },
+      )
+      .finally(() => {
+        const tookMs = performance.now() - askedAtMs
+        // One slow reading tells of a stall. Two tell of a large page.
+        const restMs = this.#tookMs === Infinity ? 0 : REST_FOR_EACH_MS * Math.min(tookMs, this.#tookMs)
+        this.#dueAtMs = performance.now() + Math.min(REST_MS_MAX, Math.max(restMs, this.#restMsMin()))
+        this.#tookMs = tookMs
+        this.reading = null
+      })
     await this.reading
   }
 }

@@ -1,4 +1,7 @@
-/** Text that somebody pasted, cut into pieces that remember where they stood, so that a password can be hidden there. Nothing is ever run. */
+/**
+ * Text that somebody pasted, cut into pieces that remember where they stood, so that a password can be hidden there.
+ * Nothing is ever run.
+ */
 
 export interface Piece {
   readonly text: string
@@ -7,8 +10,9 @@ export interface Piece {
 }
 
 /**
- * A value with its meaning. The name is `address` (a URL, or hosts), `host`, `port`, `credentials` (user:password), `tls`, `insecure`, `name` (of the cluster),
- * `store` (where the members' addresses are kept), `secret` (hidden, not used), `unused`, or whatever the engine takes as a parameter of an address.
+ * A value with its meaning. The name is `address` (a URL, or hosts), `host`, `port`, `credentials` (user:password),
+ * `tls`, `insecure`, `name` (of the cluster), `store` (where the members' addresses are kept), `secret` (hidden, not
+ * used), `unused`, or whatever the engine takes as a parameter of an address.
  */
 export type Setting = readonly [name: string, value: Piece]
 
@@ -17,13 +21,23 @@ export const OPEN = '\0'
 const EXPANSIONS_MAX = 64
 const EXPANDED_CHARACTERS_MAX = 4_096
 
-export const pieceAt = (text: string, start = 0): Piece => ({ text, at: Array.from({ length: text.length }, (_, index) => start + index) })
+export const pieceAt = (text: string, start = 0): Piece => ({
+  text,
+  at: Array.from({ length: text.length }, (_, index) => start + index),
+})
 export const unwritten = (text: string): Piece => ({ text, at: [] })
-export const partOf = ({ text, at }: Piece, from: number, to?: number): Piece => ({ text: text.slice(from, to), at: at.slice(from, to) })
+export const partOf = ({ text, at }: Piece, from: number, to?: number): Piece => ({
+  text: text.slice(from, to),
+  at: at.slice(from, to),
+})
 
 /** The groups of each match; a group that took no part is empty. */
-export const groupsIn = (piece: Piece, pattern: RegExp): Piece[][] => [...piece.text.matchAll(new RegExp(pattern, `${pattern.flags}gd`))]
-  .map(({ indices }) => Array.from(indices ?? [], (span: [number, number] | undefined) => partOf(piece, span?.[0] ?? 0, span?.[1] ?? 0)).slice(1))
+export const groupsIn = (piece: Piece, pattern: RegExp): Piece[][] =>
+  [...piece.text.matchAll(new RegExp(pattern, `${pattern.flags}gd`))].map(({ indices }) =>
+    Array.from(indices ?? [], (span: [number, number] | undefined) =>
+      partOf(piece, span?.[0] ?? 0, span?.[1] ?? 0),
+    ).slice(1),
+  )
 
 /** `NAME=value` */
 export function assignmentOf(word: Piece): Setting | null {
@@ -46,8 +60,10 @@ class Words {
   expand(written: Piece, name: string): void {
     const known = this.#variables.get(name)
     this.#expansions += 1
-    if (known !== undefined && this.#expansions <= EXPANSIONS_MAX && known.text.length <= EXPANDED_CHARACTERS_MAX) this.add(known)
-    else this.add(/(^|=)$/.test(this.word?.text ?? '') ? { ...written, text: OPEN.repeat(written.text.length) } : written)
+    if (known !== undefined && this.#expansions <= EXPANSIONS_MAX && known.text.length <= EXPANDED_CHARACTERS_MAX)
+      this.add(known)
+    else
+      this.add(/(^|=)$/.test(this.word?.text ?? '') ? { ...written, text: OPEN.repeat(written.text.length) } : written)
   }
 
   end(isCommand: boolean): void {
@@ -75,7 +91,7 @@ export function commandsOf(text: string): readonly (readonly Piece[])[] {
     if (sign === quote) quote = ''
     else if (quote === "'") words.add(pieceAt(sign, at))
     else if (skipped) at += skipped[0].length - 1
-    else if (sign === '\\' && (quote === '' || /^.["\\$`]/.test(rest))) words.add(pieceAt(rest.charAt(1), at += 1))
+    else if (sign === '\\' && (quote === '' || /^.["\\$`]/.test(rest))) words.add(pieceAt(rest.charAt(1), (at += 1)))
     else if (substitution) {
       words.expand(pieceAt(substitution[0], at), substitution[1] ?? substitution[2] ?? '')
       at += substitution[0].length - 1
@@ -104,13 +120,15 @@ export interface Tool {
   readonly variables: Readonly<Record<string, string>>
 }
 
-const meaningIn = (table: Readonly<Record<string, string>> | undefined, name: string): string | undefined => (table && Object.hasOwn(table, name) ? table[name] : undefined)
+const meaningIn = (table: Readonly<Record<string, string>> | undefined, name: string): string | undefined =>
+  table && Object.hasOwn(table, name) ? table[name] : undefined
 
-export const settingsOfVariables = ({ variables }: Tool, commands: readonly (readonly Piece[])[]): Setting[] => commands.flat().flatMap((word): Setting[] => {
-  const [name = '', value] = assignmentOf(word) ?? []
-  const meaning = meaningIn(variables, name)
-  return meaning === undefined || value === undefined ? [] : [[meaning, value]]
-})
+export const settingsOfVariables = ({ variables }: Tool, commands: readonly (readonly Piece[])[]): Setting[] =>
+  commands.flat().flatMap((word): Setting[] => {
+    const [name = '', value] = assignmentOf(word) ?? []
+    const meaning = meaningIn(variables, name)
+    return meaning === undefined || value === undefined ? [] : [[meaning, value]]
+  })
 
 /** Null if no command calls the tool. Whatever stands before its name (sudo, docker exec) is passed over. */
 export function settingsOfCall(tool: Tool, commands: readonly (readonly Piece[])[]): Setting[] | null {
@@ -121,12 +139,14 @@ export function settingsOfCall(tool: Tool, commands: readonly (readonly Piece[])
   const settings: Setting[] = []
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     const [written, flag] = /^(--[^=]+|-[^-])=?/.exec(word.text) ?? []
-    const joined = written === undefined || (written === flag && written === word.text) ? undefined : partOf(word, written.length)
+    const joined =
+      written === undefined || (written === flag && written === word.text) ? undefined : partOf(word, written.length)
     const takesValue = flag === undefined ? undefined : meaningIn(tool.flags, flag)
     const mayTakeValue = meaningIn(tool.joinedFlags, flag ?? '')
     if (flag === undefined) settings.push([operands.shift() ?? 'unused', word])
     else if (mayTakeValue !== undefined) settings.push([mayTakeValue, joined ?? unwritten('')])
-    else if (takesValue === undefined) settings.push([meaningIn(tool.switches, flag) ?? 'unused', joined ?? unwritten('true')])
+    else if (takesValue === undefined)
+      settings.push([meaningIn(tool.switches, flag) ?? 'unused', joined ?? unwritten('true')])
     else settings.push([takesValue, joined ?? words.shift() ?? unwritten('')])
   }
   return settings

@@ -16,12 +16,17 @@ export interface TlsMaterial {
 }
 
 /** The options of a TLS connection to a member at `host`. The environment cannot switch the check off. */
-export function tlsOptionsOf({ ca, certificate, key, serverName, verify = 'full' }: TlsMaterial, host: string): ConnectionOptions {
+export function tlsOptionsOf(
+  { ca, certificate, key, serverName, verify = 'full' }: TlsMaterial,
+  host: string,
+): ConnectionOptions {
   const name = serverName ?? host
   return {
-    servername: isIP(name) === 0 ? name : '', rejectUnauthorized: verify !== 'none',
+    servername: isIP(name) === 0 ? name : '',
+    rejectUnauthorized: verify !== 'none',
     checkServerIdentity: (_host, shown) => (verify === 'full' ? checkServerIdentity(name, shown) : undefined),
-    ...(ca !== null && { ca }), ...(certificate !== null && key !== null && { cert: certificate, key }),
+    ...(ca !== null && { ca }),
+    ...(certificate !== null && key !== null && { cert: certificate, key }),
   }
 }
 
@@ -33,15 +38,26 @@ async function read(what: string, textOrPath: string): Promise<PemResult<string>
   if (isPemText(textOrPath)) return ok(textOrPath)
   try {
     const { size } = await stat(textOrPath)
-    if (size > PEM_BYTES_MAX) return fail('bad-certificate', `The ${what} file ${textOrPath} is larger than a PEM file.`,
-      'Choose the PEM file itself.')
+    if (size > PEM_BYTES_MAX)
+      return fail(
+        'bad-certificate',
+        `The ${what} file ${textOrPath} is larger than a PEM file.`,
+        'Choose the PEM file itself.',
+      )
     const text = await readFile(textOrPath, 'utf8')
     if (isPemText(text)) return ok(text)
-    return fail('bad-certificate', `The ${what} file ${textOrPath} holds no PEM.`, 'Convert it with openssl; a PEM file begins with -----BEGIN.')
+    return fail(
+      'bad-certificate',
+      `The ${what} file ${textOrPath} holds no PEM.`,
+      'Convert it with openssl; a PEM file begins with -----BEGIN.',
+    )
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error)
-    return fail('bad-certificate', `The ${what} file cannot be read: ${reason}.`,
-      'Give the text of the PEM file, or a path that this user may read.')
+    return fail(
+      'bad-certificate',
+      `The ${what} file cannot be read: ${reason}.`,
+      'Give the text of the PEM file, or a path that this user may read.',
+    )
   }
 }
 
@@ -49,7 +65,11 @@ function parseCertificate(what: string, pem: string): PemResult<X509Certificate>
   try {
     return ok(new X509Certificate(pem))
   } catch {
-    return fail('bad-certificate', `The ${what} is not a certificate in PEM form.`, 'It begins with -----BEGIN CERTIFICATE-----.')
+    return fail(
+      'bad-certificate',
+      `The ${what} is not a certificate in PEM form.`,
+      'It begins with -----BEGIN CERTIFICATE-----.',
+    )
   }
 }
 
@@ -57,10 +77,17 @@ function checkPair(certificate: X509Certificate, keyPem: string): PemResult<unde
   try {
     if (certificate.checkPrivateKey(createPrivateKey(keyPem))) return ok()
   } catch {
-    return fail('bad-certificate', 'The key is not an unencrypted private key in PEM form.',
-      'Remove its passphrase with: openssl pkey -in key.pem -out plain.pem')
+    return fail(
+      'bad-certificate',
+      'The key is not an unencrypted private key in PEM form.',
+      'Remove its passphrase with: openssl pkey -in key.pem -out plain.pem',
+    )
   }
-  return fail('bad-certificate', 'The key does not belong to the client certificate.', 'Give the certificate and the key that were made together.')
+  return fail(
+    'bad-certificate',
+    'The key does not belong to the client certificate.',
+    'Give the certificate and the key that were made together.',
+  )
 }
 
 /** Reads and checks all parts. Null if the target has no TLS. */
@@ -72,8 +99,16 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
     const [given, missing] = tls.key === null ? ['certificate', 'key'] : ['key', 'certificate']
     return fail('bad-certificate', `A client ${given} was given without its ${missing}.`, 'Give both, or neither.')
   }
-  const parts: { ca: string | null; certificate: string | null; key: string | null } = { ca: null, certificate: null, key: null }
-  for (const [name, what] of [['ca', 'CA'], ['certificate', 'client certificate'], ['key', 'client key']] as const) {
+  const parts: { ca: string | null; certificate: string | null; key: string | null } = {
+    ca: null,
+    certificate: null,
+    key: null,
+  }
+  for (const [name, what] of [
+    ['ca', 'CA'],
+    ['certificate', 'client certificate'],
+    ['key', 'client key'],
+  ] as const) {
     const given = tls[name]
     if (given === null) continue
     const text = await read(what, given)
@@ -93,5 +128,9 @@ export async function loadTls(tls: Target['tls'], nowMs: number): Promise<PemRes
     const pair = checkPair(certificate.value, parts.key)
     if (!pair.ok) return pair
   }
-  return ok({ ...parts, serverName: tls.serverName === '' ? null : tls.serverName, ...(tls.verify && { verify: tls.verify }) })
+  return ok({
+    ...parts,
+    serverName: tls.serverName === '' ? null : tls.serverName,
+    ...(tls.verify && { verify: tls.verify }),
+  })
 }

@@ -50,8 +50,10 @@ export interface Tunnels {
 }
 
 /** Null: the target's members are connected to from here. */
-export const tunnelsTo = ({ via, sshConfig }: Pick<Target, 'via' | 'sshConfig'>, { tunnels }: Pick<EnginesPorts, 'tunnels'>): Tunnels | null =>
-  (via === undefined ? null : tunnels(via, sshConfig ?? null))
+export const tunnelsTo = (
+  { via, sshConfig }: Pick<Target, 'via' | 'sshConfig'>,
+  { tunnels }: Pick<EnginesPorts, 'tunnels'>,
+): Tunnels | null => (via === undefined ? null : tunnels(via, sshConfig ?? null))
 
 export interface EnginesPorts {
   readonly secrets: SecretStore

@@ -4,17 +4,21 @@
 const SPAN_MS_MIN = 1_000
 
 /**
- * Returns the function that takes the counters of each poll and gives their rates. A counter has no rate until it was read twice, or after it
- * was reset. Keep one for each session.
+ * Returns the function that takes the counters of each poll and gives their rates. A counter has no rate until it was
+ * read twice, or after it was reset. Keep one for each session.
  */
-export function createRates<Name extends string>(): (counters: Partial<Record<Name, number>>, atMs?: number) => Partial<Record<Name, number>> {
+export function createRates<Name extends string>(): (
+  counters: Partial<Record<Name, number>>,
+  atMs?: number,
+) => Partial<Record<Name, number>> {
   let last: { readonly counters: Partial<Record<Name, number>>; readonly atMs: number } | null = null
   let rates: Partial<Record<Name, number>> = {}
   return (counters, atMs = performance.now()) => {
     if (last !== null && atMs - last.atMs < SPAN_MS_MIN) return rates
     rates = {}
     for (const name of Object.keys(counters) as Name[]) {
-      const perSecond = (1_000 * ((counters[name] ?? NaN) - (last?.counters[name] ?? NaN))) / (atMs - (last?.atMs ?? NaN))
+      const perSecond =
+        (1_000 * ((counters[name] ?? NaN) - (last?.counters[name] ?? NaN))) / (atMs - (last?.atMs ?? NaN))
       // Three digits keep the history small.
       if (perSecond >= 0 && Number.isFinite(perSecond)) rates[name] = Number(perSecond.toPrecision(3))
     }

@@ -15,7 +15,15 @@ const held = v.variant('kind', [
 ])
 const membershipFields = {
   given: texts,
-  members: v.array(v.object({ id: text, name: text, addresses: texts, voter: v.boolean(), notes: v.exactOptional(v.record(text, text)) })),
+  members: v.array(
+    v.object({
+      id: text,
+      name: text,
+      addresses: texts,
+      voter: v.boolean(),
+      notes: v.exactOptional(v.record(text, text)),
+    }),
+  ),
   answeredAt: v.record(text, text),
   lists: v.record(text, v.array(v.object({ id: text, voter: v.boolean() }))),
   removed: texts,
@@ -24,7 +32,10 @@ const membershipFields = {
 const membership = v.union([
   v.object({ engineClusterId: v.nullable(text), ...membershipFields }),
   // As version 0.1.0 wrote it.
-  v.pipe(v.object({ etcdClusterId: v.nullable(text), ...membershipFields }), v.transform(({ etcdClusterId, ...rest }) => ({ engineClusterId: etcdClusterId, ...rest }))),
+  v.pipe(
+    v.object({ etcdClusterId: v.nullable(text), ...membershipFields }),
+    v.transform(({ etcdClusterId, ...rest }) => ({ engineClusterId: etcdClusterId, ...rest })),
+  ),
 ])
 
 export const recordSchema = v.object({
@@ -52,8 +63,10 @@ export interface SecretTexts {
 export function secretsOf(target: Target): SecretTexts {
   const key = target.tls?.key ?? null
   return {
-    password: target.auth?.password || null, secondPassword: target.auth?.secondPassword ?? null,
-    dbPassword: target.dbAuth?.password || null, key: key !== null && isPemText(key) ? key : null,
+    password: target.auth?.password || null,
+    secondPassword: target.auth?.secondPassword ?? null,
+    dbPassword: target.dbAuth?.password || null,
+    key: key !== null && isPemText(key) ? key : null,
   }
 }
 
@@ -71,7 +84,11 @@ export function withSecrets(target: Target, secrets: SecretTexts): Target {
   return {
     ...target,
     tls: target.tls === null || secrets.key === null ? target.tls : { ...target.tls, key: secrets.key },
-    auth: target.auth && { ...target.auth, password: secrets.password ?? target.auth.password, ...(secrets.secondPassword !== null && { secondPassword: secrets.secondPassword }) },
+    auth: target.auth && {
+      ...target.auth,
+      password: secrets.password ?? target.auth.password,
+      ...(secrets.secondPassword !== null && { secondPassword: secrets.secondPassword }),
+    },
     ...(target.dbAuth && secrets.dbPassword !== null && { dbAuth: { ...target.dbAuth, password: secrets.dbPassword } }),
   }
 }
@@ -82,9 +99,13 @@ async function sealOne(store: SecretStore, secret: string | null): Promise<Engin
   return sealed === null ? { kind: 'memory' } : { kind: 'sealed', sealed }
 }
 
-export async function sealSecrets(store: SecretStore, secrets: SecretTexts): Promise<Pick<EngineRecord, keyof SecretTexts>> {
+export async function sealSecrets(
+  store: SecretStore,
+  secrets: SecretTexts,
+): Promise<Pick<EngineRecord, keyof SecretTexts>> {
   return {
-    password: await sealOne(store, secrets.password), key: await sealOne(store, secrets.key),
+    password: await sealOne(store, secrets.password),
+    key: await sealOne(store, secrets.key),
     ...(secrets.secondPassword !== null && { secondPassword: await sealOne(store, secrets.secondPassword) }),
     ...(secrets.dbPassword !== null && { dbPassword: await sealOne(store, secrets.dbPassword) }),
   }
@@ -92,7 +113,12 @@ export async function sealSecrets(store: SecretStore, secrets: SecretTexts): Pro
 
 /** Null if at least one secret is needed and cannot be had. The members can be read without the database password. */
 export async function unsealSecrets(store: SecretStore, record: EngineRecord): Promise<SecretTexts | null> {
-  const opened: Record<keyof SecretTexts, string | null> = { password: null, secondPassword: null, dbPassword: null, key: null }
+  const opened: Record<keyof SecretTexts, string | null> = {
+    password: null,
+    secondPassword: null,
+    dbPassword: null,
+    key: null,
+  }
   for (const name of ['password', 'secondPassword', 'dbPassword', 'key'] as const) {
     const secret = record[name]
     if (secret === undefined || secret.kind === 'none') continue

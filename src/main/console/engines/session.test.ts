@@ -3,7 +3,15 @@ import type { Expected } from './engine'
 import { saidWith } from './said'
 import { driverOf } from './session'
 
-const TOY: Expected = { id: 'toy', name: 'Toy', tls: { scheme: 'toys' }, defaultPort: 1, fields: [], rules: [], greeting: { send: '', pattern: /toy/ } }
+const TOY: Expected = {
+  id: 'toy',
+  name: 'Toy',
+  tls: { scheme: 'toys' },
+  defaultPort: 1,
+  fields: [],
+  rules: [],
+  greeting: { send: '', pattern: /toy/ },
+}
 
 test('a standing session is replaced to see a renewed certificate, and goes on while no other can be opened', async () => {
   vi.useFakeTimers({ toFake: ['performance'] })
@@ -14,8 +22,16 @@ test('a standing session is replaced to see a renewed certificate, and goes on w
     const [number, { isExpired }] = [++sessions, server]
     Object.assign(line, { certificateEndsAtMs: server.endsAtMs, shookHandsAtMs: performance.now() })
     open.add(number)
-    const answer = { clusterId: null, memberId: `session ${number}`, members: null, said: saidWith({ rttMs: 1, groups: [], version: '1' }) }
-    return { read: () => (isExpired ? Promise.reject(new Error('certificate has expired')) : Promise.resolve(answer)), close: () => void open.delete(number) }
+    const answer = {
+      clusterId: null,
+      memberId: `session ${number}`,
+      members: null,
+      said: saidWith({ rttMs: 1, groups: [], version: '1' }),
+    }
+    return {
+      read: () => (isExpired ? Promise.reject(new Error('certificate has expired')) : Promise.resolve(answer)),
+      close: () => void open.delete(number),
+    }
   }).connect('a:1', { tls: null, auth: null, tunnel: null })
   const answererAfter = async (ms: number) => {
     vi.advanceTimersByTime(ms)
@@ -26,7 +42,11 @@ test('a standing session is replaced to see a renewed certificate, and goes on w
   server.isExpired = true
   expect([await answererAfter(60_000), await answererAfter(5_000), sessions]).toEqual(['session 1', 'session 1', 2])
   Object.assign(server, { endsAtMs: Date.now() + 90 * 86_400_000, isExpired: false })
-  expect([await answererAfter(60_000), await answererAfter(600_000), [...open]]).toEqual(['session 3', 'session 3', [3]])
+  expect([await answererAfter(60_000), await answererAfter(600_000), [...open]]).toEqual([
+    'session 3',
+    'session 3',
+    [3],
+  ])
   member.close()
   expect(open.size).toBe(0)
 })

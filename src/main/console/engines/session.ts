@@ -1,6 +1,6 @@
 /**
- * Makes a driver of the one thing that differs between engines: how to read a member over a line. Deadlines, reconnecting, and words for what
- * broke are the same for all.
+ * Makes a driver of the one thing that differs between engines: how to read a member over a line. Deadlines,
+ * reconnecting, and words for what broke are the same for all.
  */
 import { isValiError } from 'valibot'
 import { orAfter } from '../time/or-after'
@@ -12,9 +12,14 @@ import { labelOf } from './said'
 import { explain, failedStep, membersNamed, passed } from './transport'
 import { badAnswer, fromSocket, fromTls, timedOut, TroubleError, type Trouble } from './trouble'
 
-/** A standing connection to one member. After any failure the line is closed, and the next round opens a new session. */
+/**
+ * A standing connection to one member. After any failure the line is closed, and the next round opens a new session.
+ */
 export interface Session {
-  /** One round of questions; never two at once. Throws a `TroubleError` for what the engine refuses, and any other error as it came. */
+  /**
+   * One round of questions; never two at once. Throws a `TroubleError` for what the engine refuses, and any other error
+   * as it came.
+   */
   read(known: readonly KnownMember[]): Promise<Answer>
   /** Says goodbye, and stops what runs in the background. The line is closed after it. */
   close?(): void
@@ -29,17 +34,29 @@ function troubleOf(expected: Expected, { endpoint, access, cut }: Line, thrown: 
   if (error instanceof TroubleError) return error.trouble
   if (error.name === 'AbortError') return timedOut(endpoint, 'status', OBSERVE_TIMEOUT_MS)
   if (OF_SOCKETS.test(String(error.code))) return fromSocket(endpoint, error)
-  if (access.tls !== null && OF_TLS.test(String(error.code))) return fromTls(endpoint, error, access.tls.certificate !== null, expected)
-  if (['ECONNRESET', 'EPIPE'].includes(String(error.code))) return badAnswer(endpoint, expected, 'the connection ended before the answer did')
+  if (access.tls !== null && OF_TLS.test(String(error.code)))
+    return fromTls(endpoint, error, access.tls.certificate !== null, expected)
+  if (['ECONNRESET', 'EPIPE'].includes(String(error.code)))
+    return badAnswer(endpoint, expected, 'the connection ended before the answer did')
   const path = isValiError(error) ? error.issues[0].path?.map(({ key }) => String(key)).join('.') : undefined
-  return badAnswer(endpoint, expected, `${path === undefined ? '' : `${path}: `}${error.message}`.slice(0, WHY_CHARACTERS_MAX).replace(/\.$/, ''))
+  return badAnswer(
+    endpoint,
+    expected,
+    `${path === undefined ? '' : `${path}: `}${error.message}`.slice(0, WHY_CHARACTERS_MAX).replace(/\.$/, ''),
+  )
 }
 
-/** Only a new handshake shows a renewed certificate. So a session is replaced after this long; sooner if its certificate ends within `endsWithinMs`. */
+/**
+ * Only a new handshake shows a renewed certificate. So a session is replaced after this long; sooner if its certificate
+ * ends within `endsWithinMs`.
+ */
 const HANDSHAKE_AGAIN = { afterMs: 3_600_000, soonAfterMs: 60_000, endsWithinMs: 15 * 86_400_000 } as const
 
 const needsHandshake = ({ shookHandsAtMs, certificateEndsAtMs }: Line): boolean =>
-  performance.now() - shookHandsAtMs >= (certificateEndsAtMs - Date.now() < HANDSHAKE_AGAIN.endsWithinMs ? HANDSHAKE_AGAIN.soonAfterMs : HANDSHAKE_AGAIN.afterMs)
+  performance.now() - shookHandsAtMs >=
+  (certificateEndsAtMs - Date.now() < HANDSHAKE_AGAIN.endsWithinMs
+    ? HANDSHAKE_AGAIN.soonAfterMs
+    : HANDSHAKE_AGAIN.afterMs)
 
 interface Standing {
   readonly line: Line
@@ -70,12 +87,17 @@ class SessionMember implements Member {
     }
   }
 
-  /** A member that hangs keeps its one open question, so that connections do not pile up there. The late answer to it is old, and is not used. */
+  /**
+   * A member that hangs keeps its one open question, so that connections do not pile up there. The late answer to it is
+   * old, and is not used.
+   */
   async ask(timeoutMs: number, known: readonly KnownMember[]): Promise<AskOutcome> {
     const late: AskOutcome = { ok: false, trouble: timedOut(this.#endpoint, 'status', timeoutMs) }
     const deadlineMs = performance.now() + timeoutMs
     if (this.#reading !== null && (await orAfter(this.#reading, timeoutMs, null)) === null) return late
-    this.#reading ??= this.#read(known, Math.max(timeoutMs, ABANDON_AFTER_MS)).finally(() => { this.#reading = null })
+    this.#reading ??= this.#read(known, Math.max(timeoutMs, ABANDON_AFTER_MS)).finally(() => {
+      this.#reading = null
+    })
     return orAfter(this.#reading, deadlineMs - performance.now(), late)
   }
 
@@ -87,14 +109,30 @@ class SessionMember implements Member {
   async #read(known: readonly KnownMember[], patienceMs: number): Promise<AskOutcome> {
     const abandoned: AskOutcome = { ok: false, trouble: timedOut(this.#endpoint, 'status', patienceMs) }
     if (this.#isClosed) return abandoned
-    if (this.#standing !== null && needsHandshake(this.#standing.line)) return this.#readAnew(this.#standing, known, patienceMs)
+    if (this.#standing !== null && needsHandshake(this.#standing.line))
+      return this.#readAnew(this.#standing, known, patienceMs)
     const isNew = this.#standing === null
     const { line, session } = (this.#standing ??= this.#open())
     line.beginRound()
-    const outcome = await orAfter(new Promise<AskOutcome>((resolve) => {
-      this.#giveUp = () => { resolve(abandoned) }
-      Promise.resolve().then(() => session.read(known)).then((answer) => { resolve({ ok: true, answer }) }, (error: unknown) => { resolve({ ok: false, trouble: troubleOf(this.#expected, line, error) }) })
-    }), patienceMs, abandoned)
+    const outcome = await orAfter(
+      new Promise<AskOutcome>((resolve) => {
+        this.#giveUp = () => {
+          resolve(abandoned)
+        }
+        Promise.resolve()
+          .then(() => session.read(known))
+          .then(
+            (answer) => {
+              resolve({ ok: true, answer })
+            },
+            (error: unknown) => {
+              resolve({ ok: false, trouble: troubleOf(this.#expected, line, error) })
+            },
+          )
+      }),
+      patienceMs,
+      abandoned,
+    )
     if (outcome.ok) return outcome
     this.#hangUp()
     // A connection that had stood may have been closed long ago. Only a new one tells how the member is now.
@@ -122,7 +160,14 @@ class SessionMember implements Member {
   }
 }
 
-async function examine(expected: Expected, member: Member, endpoint: string, access: Access, greeting: Greeting, deadlineMs: number): Promise<Examined> {
+async function examine(
+  expected: Expected,
+  member: Member,
+  endpoint: string,
+  access: Access,
+  greeting: Greeting,
+  deadlineMs: number,
+): Promise<Examined> {
   const outcome = await member.ask(Math.max(OBSERVE_TIMEOUT_MS, deadlineMs - Date.now()), [])
   member.close()
   if (!outcome.ok) {
@@ -131,16 +176,28 @@ async function examine(expected: Expected, member: Member, endpoint: string, acc
   }
   const { memberId, members } = outcome.answer
   const names = (members ?? []).map(({ id, name }) => name || id)
-  return { outcome, steps: [
-    ...(expected.startsPlain === true && access.tls !== null ? [passed(endpoint, 'tls', 'passed.tls')] : []),
-    ...(access.auth === null ? [] : [passed(endpoint, 'auth', access.auth.password === '' ? 'passed.user' : 'passed.password')]),
-    passed(endpoint, 'status', 'passed.status', { engine: labelOf(expected.name, outcome.answer), name: members?.find(({ id }) => id === memberId)?.name ?? memberId ?? endpoint }),
-    ...(names.length === 0 ? [] : [membersNamed(endpoint, names)]),
-  ] }
+  return {
+    outcome,
+    steps: [
+      ...(expected.startsPlain === true && access.tls !== null ? [passed(endpoint, 'tls', 'passed.tls')] : []),
+      ...(access.auth === null
+        ? []
+        : [passed(endpoint, 'auth', access.auth.password === '' ? 'passed.user' : 'passed.password')]),
+      passed(endpoint, 'status', 'passed.status', {
+        engine: labelOf(expected.name, outcome.answer),
+        name: members?.find(({ id }) => id === memberId)?.name ?? memberId ?? endpoint,
+      }),
+      ...(names.length === 0 ? [] : [membersNamed(endpoint, names)]),
+    ],
+  }
 }
 
 /** `open` must not throw: it connects when the session is first read. */
 export function driverOf(expected: Expected, open: (line: Line) => Session): Driver {
   const connect: Driver['connect'] = (endpoint, access) => new SessionMember(expected, endpoint, access, open)
-  return { connect, examine: (endpoint, access, greeting, deadlineMs) => examine(expected, connect(endpoint, access), endpoint, access, greeting, deadlineMs) }
+  return {
+    connect,
+    examine: (endpoint, access, greeting, deadlineMs) =>
+      examine(expected, connect(endpoint, access), endpoint, access, greeting, deadlineMs),
+  }
 }

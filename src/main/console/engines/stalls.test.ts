@@ -6,7 +6,8 @@ const at = (index: bigint) => new Map([['a', index]])
 test('a member that has work and does not move is stalled, and a single look finds that out in few rounds', () => {
   const stalls = new Stalls()
   let [nowMs, rounds] = [0, 1]
-  for (let next = stalls.after(at(1n), 0); next.ids.size === 0; rounds += 1) next = stalls.after(at(1n), nowMs += next.recheckInMs ?? Infinity)
+  for (let next = stalls.after(at(1n), 0); next.ids.size === 0; rounds += 1)
+    next = stalls.after(at(1n), (nowMs += next.recheckInMs ?? Infinity))
   expect(rounds).toBeLessThanOrEqual(5)
   expect(nowMs).toBeLessThan(STALLED_AFTER_MS + 100)
 })

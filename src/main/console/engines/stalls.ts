@@ -14,14 +14,19 @@ export class Stalls {
   /** `behind` has the position of each member that has work. */
   after(behind: ReadonlyMap<string, bigint>, nowMs: number): Stalled {
     const isFirst = this.#waiting === null
-    this.#waiting = new Map([...behind].map(([id, index]) => {
-      const before = this.#waiting?.get(id)
-      return [id, before?.index === index ? before : { index, sinceMs: nowMs }]
-    }))
+    this.#waiting = new Map(
+      [...behind].map(([id, index]) => {
+        const before = this.#waiting?.get(id)
+        return [id, before?.index === index ? before : { index, sinceMs: nowMs }]
+      }),
+    )
     const waits = [...this.#waiting].map(([id, { sinceMs }]) => ({ id, forMs: nowMs - sinceMs }))
     // Most waits end within milliseconds, so the first checks come soon.
     const rechecks = waits.flatMap(({ forMs }) =>
-      ((isFirst || forMs > 0) && forMs < STALLED_AFTER_MS ? [10 + Math.min(100 + 3 * forMs, STALLED_AFTER_MS - forMs)] : []))
+      (isFirst || forMs > 0) && forMs < STALLED_AFTER_MS
+        ? [10 + Math.min(100 + 3 * forMs, STALLED_AFTER_MS - forMs)]
+        : [],
+    )
     return {
       ids: new Set(waits.flatMap(({ id, forMs }) => (forMs >= STALLED_AFTER_MS ? [id] : []))),
       recheckInMs: rechecks.length === 0 ? null : Math.min(...rechecks),

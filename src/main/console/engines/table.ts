@@ -22,12 +22,30 @@ export const ENGINES: readonly [Engine, ...Engine[]] = [
 ]
 
 const DESCRIBED = [
-  'id', 'name', 'tls', 'defaultPort', 'fields', 'options', 'defaultUser', 'takesDbAuth', 'secondPassword', 'forgetsMembers', 'rules', 'sharedRules', 'metrics', 'canaryTarget',
+  'id',
+  'name',
+  'tls',
+  'defaultPort',
+  'fields',
+  'options',
+  'defaultUser',
+  'takesDbAuth',
+  'secondPassword',
+  'forgetsMembers',
+  'rules',
+  'sharedRules',
+  'metrics',
+  'canaryTarget',
 ] as const satisfies readonly (keyof EngineDescription)[]
 
 /** What the window gets of each engine: data only. */
-export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map((engine) =>
-  Object.fromEntries(DESCRIBED.flatMap((key) => (key in engine ? [[key, engine[key]]] : []))) as unknown as EngineDescription)
+export const KNOWN_ENGINES: readonly EngineDescription[] = ENGINES.map(
+  (engine) =>
+    Object.fromEntries(
+      DESCRIBED.flatMap((key) => (key in engine ? [[key, engine[key]]] : [])),
+    ) as unknown as EngineDescription,
+)
 
 /** Null if a newer version of Quorate attached the cluster. */
-export const engineOf = ({ engine }: Pick<Target, 'engine'>): Engine | null => (engine === undefined ? ENGINES[0] : (ENGINES.find(({ id }) => id === engine) ?? null))
+export const engineOf = ({ engine }: Pick<Target, 'engine'>): Engine | null =>
+  engine === undefined ? ENGINES[0] : (ENGINES.find(({ id }) => id === engine) ?? null)

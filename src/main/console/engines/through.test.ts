@@ -12,7 +12,10 @@ it('a member behind a tunnel has timed out only if the route worked throughout i
   const lost: RouteBreak = { host: 'jump1', code: 'not-reached', message: 'jump1 does not answer over SSH.' }
   let route: RouteBreak | null = null
   const tunnel = { via: 'db1', failure: null, findBreak: async () => route } as unknown as Tunnel
-  const ask: Member['ask'] = (timeoutMs) => new Promise((resolve) => void setTimeout(resolve, timeoutMs, { ok: false, trouble: timedOut('a:1', 'status', timeoutMs) }))
+  const ask: Member['ask'] = (timeoutMs) =>
+    new Promise(
+      (resolve) => void setTimeout(resolve, timeoutMs, { ok: false, trouble: timedOut('a:1', 'status', timeoutMs) }),
+    )
   const engine = { driver: async () => ({ connect: () => ({ ask }) }) } as unknown as Engine
   const member = connectMember(engine, 'a:1', {} as Access, { open: () => tunnel } as unknown as Tunnels)
   const seen: unknown[] = []
@@ -22,5 +25,10 @@ it('a member behind a tunnel has timed out only if the route worked throughout i
     const outcome = await asked
     seen.push(outcome.ok || [outcome.trouble.reachability, outcome.trouble.unreachedHost])
   }
-  expect(seen).toEqual([['timeout', undefined], ['tunnel-down', 'jump1'], ['tunnel-down', 'jump1'], ['timeout', undefined]])
+  expect(seen).toEqual([
+    ['timeout', undefined],
+    ['tunnel-down', 'jump1'],
+    ['tunnel-down', 'jump1'],
+    ['timeout', undefined],
+  ])
 })

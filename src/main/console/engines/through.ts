@@ -7,8 +7,8 @@ import { splitEndpoint } from './transport'
 import { fromBreak, fromTunnel } from './trouble'
 
 /**
- * Returns `ask` for a member behind a tunnel. An engine sees only that its connection hangs or breaks, and SSH may take 45 s to notice
- * a lost route. So a failure counts against the member only if the host answers meanwhile.
+ * Returns `ask` for a member behind a tunnel. An engine sees only that its connection hangs or breaks, and SSH may take
+ * 45 s to notice a lost route. So a failure counts against the member only if the host answers meanwhile.
  */
 function askingThrough(tunnel: Tunnel, endpoint: string, ask: Member['ask']): Member['ask'] {
   let lastBreak: RouteBreak | null = null
@@ -30,21 +30,35 @@ function askingThrough(tunnel: Tunnel, endpoint: string, ask: Member['ask']): Me
 }
 
 /** `tunnels` null: the member is connected to from here. */
-export function connectMember(engine: Engine, endpoint: string, access: Omit<Access, 'tunnel'>, tunnels: Tunnels | null): Member {
+export function connectMember(
+  engine: Engine,
+  endpoint: string,
+  access: Omit<Access, 'tunnel'>,
+  tunnels: Tunnels | null,
+): Member {
   const tunnel = tunnels?.open(splitEndpoint(endpoint)) ?? null
-  const member = engine.driver().then((driver) => driver.connect(endpoint, { ...access, tunnel, ...(tunnels && { tunnels }) }))
-  const ask: Member['ask'] = async (timeoutMs, known) => admitted(endpoint, engine, await (await member).ask(timeoutMs, known))
+  const member = engine
+    .driver()
+    .then((driver) => driver.connect(endpoint, { ...access, tunnel, ...(tunnels && { tunnels }) }))
+  const ask: Member['ask'] = async (timeoutMs, known) =>
+    admitted(endpoint, engine, await (await member).ask(timeoutMs, known))
   return {
     ask: tunnel === null ? ask : askingThrough(tunnel, endpoint, ask),
     close: () => {
-      void member.then((each) => { each.close() })
+      void member.then((each) => {
+        each.close()
+      })
       tunnel?.close()
     },
   }
 }
 
 /** Opens the way to an endpoint for as long as it is used. `tunnels` null: none is needed. */
-export async function throughTunnel<Value>(tunnels: Tunnels | null, endpoint: string, use: (tunnel: Tunnel | null) => Promise<Value>): Promise<Value> {
+export async function throughTunnel<Value>(
+  tunnels: Tunnels | null,
+  endpoint: string,
+  use: (tunnel: Tunnel | null) => Promise<Value>,
+): Promise<Value> {
   // The way to the host has its own limits, which are longer. The tunnel tells why the host is not reached.
   await tunnels?.reach()
   const tunnel = tunnels?.open(splitEndpoint(endpoint)) ?? null

@@ -7,15 +7,25 @@ const HOUR_MS = 3_600_000
 function watched() {
   const trails = new Trails('toy')
   return (counts: Readonly<Record<string, number>>, atMs = 0) => {
-    for (const [id, count] of Object.entries(counts)) trails.heard(id, { counts: { log: BigInt(count) }, label: String(count) }, atMs)
-    trails.judge(Object.keys(counts).map((id, at) => ({ id, name: id, leads: at === 0 })), atMs)
+    for (const [id, count] of Object.entries(counts))
+      trails.heard(id, { counts: { log: BigInt(count) }, label: String(count) }, atMs)
+    trails.judge(
+      Object.keys(counts).map((id, at) => ({ id, name: id, leads: at === 0 })),
+      atMs,
+    )
     return trails.readingAt(atMs)?.detail
   }
 }
 
 test('a cluster whose members all went back is reported for an hour, also after its counts have passed the old ones', () => {
   const round = watched()
-  expect([round({ a: 90, b: 90 }), round({}), round({ b: 2, a: 1 }), round({ b: 95, a: 95 }, HOUR_MS - 1), round({ b: 96, a: 96 }, HOUR_MS)]).toEqual([undefined, undefined, '90 → 2', '90 → 2', undefined])
+  expect([
+    round({ a: 90, b: 90 }),
+    round({}),
+    round({ b: 2, a: 1 }),
+    round({ b: 95, a: 95 }, HOUR_MS - 1),
+    round({ b: 96, a: 96 }, HOUR_MS),
+  ]).toEqual([undefined, undefined, '90 → 2', '90 → 2', undefined])
 })
 
 test('a failover to a member that lags is no fall, and neither is a wiped leader while another member has the data', () => {
@@ -25,5 +35,10 @@ test('a failover to a member that lags is no fall, and neither is a wiped leader
 
 test('a member that was wiped and filled again may later lead alone', () => {
   const round = watched()
-  expect([round({ a: 90, b: 90 }), round({ a: 91, b: 0 }), round({ a: 92, b: 92 }), round({ b: 92 })]).toEqual([undefined, undefined, undefined, undefined])
+  expect([round({ a: 90, b: 90 }), round({ a: 91, b: 0 }), round({ a: 92, b: 92 }), round({ b: 92 })]).toEqual([
+    undefined,
+    undefined,
+    undefined,
+    undefined,
+  ])
 })

@@ -1,6 +1,7 @@
 /**
- * How a wiped or another cluster is noticed if the engine has no id for one: the leader no longer holds what it held before, and neither does any
- * other member that answers. Each member is compared only with itself, so a failover to one that lags is no such case. Pure.
+ * How a wiped or another cluster is noticed if the engine has no id for one: the leader no longer holds what it held
+ * before, and neither does any other member that answers. Each member is compared only with itself, so a failover to
+ * one that lags is no such case. Pure.
  */
 import type { EngineRule } from '../../../contract/engines'
 import type { Reading } from '../../../core/observation'
@@ -43,15 +44,25 @@ export class Trails {
   heard(memberId: string, trail: Trail, atMs: number): void {
     const { last = trail, fall = null } = this.#members.get(memberId) ?? {}
     const standing = fall !== null && atMs - fall.atMs < REMEMBERED_MS && !continues(trail, fall.from) ? fall : null
-    this.#members.set(memberId, { last: trail, fall: standing ?? (continues(trail, last) ? null : { from: last, to: trail, atMs }) })
+    this.#members.set(memberId, {
+      last: trail,
+      fall: standing ?? (continues(trail, last) ? null : { from: last, to: trail, atMs }),
+    })
   }
 
   /** Call it after a whole round, with the members that have answered in it. */
-  judge(answering: readonly { readonly id: string; readonly name: string; readonly leads: boolean }[], atMs: number): void {
-    const known = answering.flatMap((member) => (this.#members.has(member.id) ? [{ ...member, fall: this.#members.get(member.id)?.fall }] : []))
+  judge(
+    answering: readonly { readonly id: string; readonly name: string; readonly leads: boolean }[],
+    atMs: number,
+  ): void {
+    const known = answering.flatMap((member) =>
+      this.#members.has(member.id) ? [{ ...member, fall: this.#members.get(member.id)?.fall }] : [],
+    )
     const leader = known.find(({ leads }) => leads)
     if (!leader?.fall || known.some(({ fall }) => fall === null)) return
-    const detail = [leader.fall.from, leader.fall.to].map(({ label }) => label.slice(0, LABEL_CHARACTERS_MAX)).join(' → ')
+    const detail = [leader.fall.from, leader.fall.to]
+      .map(({ label }) => label.slice(0, LABEL_CHARACTERS_MAX))
+      .join(' → ')
     this.#found = { reading: { rule: this.#rule, about: null, subject: leader.name, detail }, atMs }
     // The data of now is what later answers have to continue.
     for (const [id, { last }] of this.#members) this.#members.set(id, { last, fall: null })
@@ -69,15 +80,22 @@ export class Trails {
 
 /** The rule of an engine whose driver reports trails. */
 export const wentBackRule = (engineId: string): EngineRule => ({
-  code: `${engineId}.went-back`, severity: 'warning', limit: null, pendingForMs: 0, source: 'Quorate',
+  code: `${engineId}.went-back`,
+  severity: 'warning',
+  limit: null,
+  pendingForMs: 0,
+  source: 'Quorate',
   words: {
     en: {
-      title: 'The data went back', says: 'The cluster was wiped or restored, or another cluster answers at its addresses: {subject} went back ({detail}), and no member that answered had the earlier data.',
+      title: 'The data went back',
+      says: 'The cluster was wiped or restored, or another cluster answers at its addresses: {subject} went back ({detail}), and no member that answered had the earlier data.',
       cause: 'The members started without their data or from a backup, or the addresses now lead to other servers.',
-      advice: 'If you did not mean this, stop the writes, check where the addresses lead, and keep the data of members that are down. The alert ends after one hour.',
+      advice:
+        'If you did not mean this, stop the writes, check where the addresses lead, and keep the data of members that are down. The alert ends after one hour.',
     },
     'zh-CN': {
-      title: '数据发生倒退', says: '集群已被清空或从备份恢复，或者这些地址上是另一个集群：{subject} 发生倒退（{detail}），且应答的成员都没有此前的数据。',
+      title: '数据发生倒退',
+      says: '集群已被清空或从备份恢复，或者这些地址上是另一个集群：{subject} 发生倒退（{detail}），且应答的成员都没有此前的数据。',
       cause: '成员在没有数据的情况下启动或从备份启动，或者这些地址现在指向别的服务器。',
       advice: '如果这不是有意为之，请停止写入，检查地址指向何处，并保留已停机成员的数据。此告警一小时后结束。',
     },

@@ -15,7 +15,10 @@ const KEY_SHARE_EXTENSION = 51
 /** The headers of the record and of the message, the version and the random bytes. */
 const SESSION_ID_AT = 5 + 4 + 2 + 32
 
-/** Returns the length of the first key share in a ClientHello or a ServerHello (RFC 8446, sections 4.1.2, 4.1.3 and 4.2.8). */
+/**
+ * Returns the length of the first key share in a ClientHello or a ServerHello (RFC 8446, sections 4.1.2, 4.1.3 and
+ * 4.2.8).
+ */
 function keyShareBytes(hello: Buffer, of: 'client' | 'server'): number {
   let at = SESSION_ID_AT + 1 + hello.readUInt8(SESSION_ID_AT)
   // A client lists cipher suites and compressions; a server names one of each.
@@ -25,20 +28,40 @@ function keyShareBytes(hello: Buffer, of: 'client' | 'server'): number {
   return hello.readUInt16BE(at + (of === 'client' ? 8 : 6))
 }
 
-async function shake(port: number, secureContext: tls.SecureContext, signal: AbortSignal): Promise<Omit<Extract<Handshake, { state: 'done' }>, 'group' | 'state'>> {
+async function shake(
+  port: number,
+  secureContext: tls.SecureContext,
+  signal: AbortSignal,
+): Promise<Omit<Extract<Handshake, { state: 'done' }>, 'group' | 'state'>> {
   const [sent, received]: [Buffer[], Buffer[]] = [[], []]
   const socket = net.connect({ host: HOST, port, noDelay: true })
-  const tap = new Duplex({ read: () => undefined, write: (chunk: Buffer, _encoding, done) => { sent.push(chunk); socket.write(chunk, done) } })
-  socket.on('data', (chunk: Buffer) => { received.push(chunk); tap.push(chunk) }).on('error', (error) => tap.destroy(error)).on('end', () => tap.push(null))
+  const tap = new Duplex({
+    read: () => undefined,
+    write: (chunk: Buffer, _encoding, done) => {
+      sent.push(chunk)
+      socket.write(chunk, done)
+    },
+  })
+  socket
+    .on('data', (chunk: Buffer) => {
+      received.push(chunk)
+      tap.push(chunk)
+    })
+    .on('error', (error) => tap.destroy(error))
+    .on('end', () => tap.push(null))
   const startMs = performance.now()
   // The client trusts this one certificate only, which names no host.
-  const client = tls.connect({ socket: tap, secureContext, checkServerIdentity: () => undefined }).on('error', () => undefined)
+  const client = tls
+    .connect({ socket: tap, secureContext, checkServerIdentity: () => undefined })
+    .on('error', () => undefined)
   try {
     await once(client, 'secureConnect', { signal })
     const tookMs = performance.now() - startMs
     const [hello, answer] = [Buffer.concat(sent), Buffer.concat(received)]
     return {
-      tookMs, client: { bytes: 5 + hello.readUInt16BE(3), keyShareBytes: keyShareBytes(hello, 'client') }, server: { bytes: answer.length, keyShareBytes: keyShareBytes(answer, 'server') },
+      tookMs,
+      client: { bytes: 5 + hello.readUInt16BE(3), keyShareBytes: keyShareBytes(hello, 'client') },
+      server: { bytes: answer.length, keyShareBytes: keyShareBytes(answer, 'server') },
     }
   } finally {
     client.destroy()
@@ -58,7 +81,9 @@ export async function measureHandshake(group: string): Promise<Handshake> {
   }
   const signal = AbortSignal.timeout(TIMEOUT_MS)
   const sockets: net.Socket[] = []
-  const server = tls.createServer({ ...options, key: pem, cert: pem }, (socket) => socket.on('error', () => undefined)).on('connection', (socket: net.Socket) => sockets.push(socket))
+  const server = tls
+    .createServer({ ...options, key: pem, cert: pem }, (socket) => socket.on('error', () => undefined))
+    .on('connection', (socket: net.Socket) => sockets.push(socket))
   try {
     await once(server.listen(0, HOST), 'listening', { signal })
     const { port } = server.address() as net.AddressInfo

@@ -4,12 +4,26 @@ import type { HealthIssue } from '../../../core/observe'
 import { ALERT_LIMITS, EMPTY_BOOK, stepAlerts, type AlertBook, type AlertStep } from './alerts'
 import { DEFAULT_RULES } from './rules'
 
-const RULE = { code: 'node-failed', enabled: true, pendingForMs: 2_000, resolveAfterMs: 3_000, notify: true, limit: null }
+const RULE = {
+  code: 'node-failed',
+  enabled: true,
+  pendingForMs: 2_000,
+  resolveAfterMs: 3_000,
+  notify: true,
+  limit: null,
+}
 const rules = new Map([[RULE.code, RULE]])
 
 const issue = (key = 'node-failed:n1'): HealthIssue => ({
-  key, code: 'node-failed', severity: 'warning', clusterId: 'c1', nodeId: 'n1', by: ['console'],
-  sentence: { key: 'issue.node-failed', parameters: { name: 'n1', whyKey: 'reachability.timeout' } }, cause: 'cause.not-told', advice: 'advice.check-node',
+  key,
+  code: 'node-failed',
+  severity: 'warning',
+  clusterId: 'c1',
+  nodeId: 'n1',
+  by: ['console'],
+  sentence: { key: 'issue.node-failed', parameters: { name: 'n1', whyKey: 'reachability.timeout' } },
+  cause: 'cause.not-told',
+  advice: 'advice.check-node',
 })
 
 interface Tick {
@@ -19,7 +33,14 @@ interface Tick {
 }
 
 const stepAt = ({ atMs, seen, tells }: Tick, change: Partial<AlertStep> = {}): AlertStep => ({
-  clusterId: 'c1', atMs, issues: seen && tells ? [issue()] : [], canTell: () => tells, paused: false, rules, about: () => ({ silencedUntilMs: null }), ...change,
+  clusterId: 'c1',
+  atMs,
+  issues: seen && tells ? [issue()] : [],
+  canTell: () => tells,
+  paused: false,
+  rules,
+  about: () => ({ silencedUntilMs: null }),
+  ...change,
 })
 
 function run(ticks: readonly Tick[]): { phases: string[]; fired: number; book: AlertBook } {
@@ -34,8 +55,10 @@ function run(ticks: readonly Tick[]): { phases: string[]; fired: number; book: A
   return { phases, fired, book }
 }
 
-const every = (ms: number, pattern: string): Tick[] => [...pattern].map((sign, i) => ({ atMs: i * ms, seen: sign === '#', tells: sign !== '?' }))
-const short = (phases: readonly string[]): string => phases.map((phase) => ({ none: '.', pending: 'p', firing: 'F' })[phase] ?? '!').join('')
+const every = (ms: number, pattern: string): Tick[] =>
+  [...pattern].map((sign, i) => ({ atMs: i * ms, seen: sign === '#', tells: sign !== '?' }))
+const short = (phases: readonly string[]): string =>
+  phases.map((phase) => ({ none: '.', pending: 'p', firing: 'F' })[phase] ?? '!').join('')
 
 describe('one alert', () => {
   test.each([
@@ -48,9 +71,13 @@ describe('one alert', () => {
 
   test('a gap in the watching counts for nothing, however long', () => {
     const sleepMs = 3_600_000
-    const awake = every(1_000, '#').concat(every(1_000, '######').map((tick) => ({ ...tick, atMs: tick.atMs + sleepMs })))
+    const awake = every(1_000, '#').concat(
+      every(1_000, '######').map((tick) => ({ ...tick, atMs: tick.atMs + sleepMs })),
+    )
     expect(short(run(awake).phases)).toBe('pppppp'.slice(0, 6) + 'F')
-    const firing = every(1_000, '####').concat(every(1_000, '........').map((tick) => ({ ...tick, atMs: tick.atMs + sleepMs })))
+    const firing = every(1_000, '####').concat(
+      every(1_000, '........').map((tick) => ({ ...tick, atMs: tick.atMs + sleepMs })),
+    )
     expect(short(run(firing).phases)).toBe('ppFF' + 'FFFFFF..')
   })
 
@@ -65,15 +92,48 @@ describe('one alert', () => {
   test('there is a rule for every kind of issue, and none twice', () => {
     const codes = DEFAULT_RULES.map(({ code }) => code)
     expect([...codes].sort()).toEqual([
-      'canary-failed', 'canary-refused', 'cannot-take-over',
-      'certificate-expiry', 'clock-offset', 'data-lost', 'dependency-down', 'engine-alarm', 'group-over-bound', 'high-latency', 'host-away', 'host-clock', 'host-cpu', 'host-disk', 'host-memory', 'leader-changes', 'link-failed', 'low-availability', 'member-damaged', 'members-disagree', 'misbehaviour', 'move-taken-back', 'move-waits', 'no-leader', 'node-failed', 'not-observed', 'quorum-at-risk', 'quorum-lost', 'quota', 'replication-lag', 'saga-stuck', 'slow-disk', 'standby-astray', 'transaction-in-doubt', 'two-primaries',
+      'canary-failed',
+      'canary-refused',
+      'cannot-take-over',
+      'certificate-expiry',
+      'clock-offset',
+      'data-lost',
+      'dependency-down',
+      'engine-alarm',
+      'group-over-bound',
+      'high-latency',
+      'host-away',
+      'host-clock',
+      'host-cpu',
+      'host-disk',
+      'host-memory',
+      'leader-changes',
+      'link-failed',
+      'low-availability',
+      'member-damaged',
+      'members-disagree',
+      'misbehaviour',
+      'move-taken-back',
+      'move-waits',
+      'no-leader',
+      'node-failed',
+      'not-observed',
+      'quorum-at-risk',
+      'quorum-lost',
+      'quota',
+      'replication-lag',
+      'saga-stuck',
+      'slow-disk',
+      'standby-astray',
+      'transaction-in-doubt',
+      'two-primaries',
     ])
   })
 })
 
 /**
- * The reference: reads the whole past at each tick and asks what the words of the rule say. An interval counts when it was
- * watched; the issue held through it if it was seen at both ends with nothing else between.
+ * The reference: reads the whole past at each tick and asks what the words of the rule say. An interval counts when it
+ * was watched; the issue held through it if it was seen at both ends with nothing else between.
  */
 function reference(ticks: readonly Tick[]): string[] {
   let phase = 'none'
@@ -112,14 +172,30 @@ function reference(ticks: readonly Tick[]): string[] {
 }
 
 test('agrees with the reference over any course of events', () => {
-  const tick = fc.record({ waitMs: fc.oneof({ weight: 9, arbitrary: fc.integer({ min: 0, max: 1_500 }) }, { weight: 1, arbitrary: fc.integer({ min: 4_000, max: 60_000 }) }), seen: fc.boolean(), tells: fc.integer({ min: 0, max: 6 }).map((n) => n > 0) })
+  const tick = fc.record({
+    waitMs: fc.oneof(
+      { weight: 9, arbitrary: fc.integer({ min: 0, max: 1_500 }) },
+      { weight: 1, arbitrary: fc.integer({ min: 4_000, max: 60_000 }) },
+    ),
+    seen: fc.boolean(),
+    tells: fc.integer({ min: 0, max: 6 }).map((n) => n > 0),
+  })
   const runs = fc.array(fc.tuple(tick, fc.integer({ min: 1, max: 6 })), { maxLength: 25 })
-  fc.assert(fc.property(runs, (groups) => {
-    let atMs = 0
-    const ticks = groups.flatMap(([each, times]) => Array.from({ length: times }, (): Tick => ({ atMs: (atMs += each.waitMs), seen: each.seen, tells: each.tells })))
-    const { phases, fired } = run(ticks)
-    const expected = reference(ticks)
-    expect(phases).toEqual(expected)
-    expect(fired).toBe(expected.filter((phase, i) => phase === 'firing' && expected[i - 1] !== 'firing').length)
-  }), { numRuns: 2_000 })
+  fc.assert(
+    fc.property(runs, (groups) => {
+      let atMs = 0
+      const ticks = groups.flatMap(([each, times]) =>
+        Array.from({ length: times }, (): Tick => ({
+          atMs: (atMs += each.waitMs),
+          seen: each.seen,
+          tells: each.tells,
+        })),
+      )
+      const { phases, fired } = run(ticks)
+      const expected = reference(ticks)
+      expect(phases).toEqual(expected)
+      expect(fired).toBe(expected.filter((phase, i) => phase === 'firing' && expected[i - 1] !== 'firing').length)
+    }),
+    { numRuns: 2_000 },
+  )
 })

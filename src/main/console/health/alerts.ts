@@ -1,10 +1,11 @@
 /**
  * The state machine of alerts, for one cluster: issues in, transitions out. Pure: time comes with each step.
  *
- * An issue that appears makes a pending alert; once it has been seen to hold for the rule's time, the alert fires; once a
- * firing one has been seen to be gone for the rule's time, it is resolved. A pending one whose issue goes is resolved at once,
- * without ever having fired. Only observed time counts: between two steps that are further apart than the gap limit, and
- * for a while after, clocks stand still, so that neither sleep nor a stalled console raises or ends anything.
+ * An issue that appears makes a pending alert; once it has been seen to hold for the rule's time, the alert fires; once
+ * a firing one has been seen to be gone for the rule's time, it is resolved. A pending one whose issue goes is resolved
+ * at once, without ever having fired. Only observed time counts: between two steps that are further apart than the gap
+ * limit, and for a while after, clocks stand still, so that neither sleep nor a stalled console raises or ends
+ * anything.
  */
 import type { AlertRule, AlertState } from '../../../contract/health'
 import type { HealthIssue } from '../../../core/observe'
@@ -59,24 +60,52 @@ export interface AlertOutcome {
   readonly fired: readonly AlertState[]
 }
 
-const wordsOf = ({ severity, sentence, by, cause, advice, members, silencedUntilMs }: AlertState): string => JSON.stringify([severity, sentence, by, cause, advice, members, silencedUntilMs])
+const wordsOf = ({ severity, sentence, by, cause, advice, members, silencedUntilMs }: AlertState): string =>
+  JSON.stringify([severity, sentence, by, cause, advice, members, silencedUntilMs])
 
 function begin(issue: HealthIssue, atMs: number): AlertState {
   return {
-    id: `${issue.clusterId}/${issue.key}/${atMs}`, clusterId: issue.clusterId, issueKey: issue.key, code: issue.code, severity: issue.severity, phase: 'pending',
-    nodeId: issue.nodeId ?? null, peerId: issue.peerId ?? null, sinceMs: atMs, firedAtMs: null, resolvedAtMs: null, seenAtMs: atMs,
-    by: issue.by, sentence: issue.sentence, cause: issue.cause, advice: issue.advice, acknowledged: null, silencedUntilMs: null,
+    id: `${issue.clusterId}/${issue.key}/${atMs}`,
+    clusterId: issue.clusterId,
+    issueKey: issue.key,
+    code: issue.code,
+    severity: issue.severity,
+    phase: 'pending',
+    nodeId: issue.nodeId ?? null,
+    peerId: issue.peerId ?? null,
+    sinceMs: atMs,
+    firedAtMs: null,
+    resolvedAtMs: null,
+    seenAtMs: atMs,
+    by: issue.by,
+    sentence: issue.sentence,
+    cause: issue.cause,
+    advice: issue.advice,
+    acknowledged: null,
+    silencedUntilMs: null,
   }
 }
 
-function hold(tracked: TrackedAlert, issue: HealthIssue, rule: AlertRule, { atMs, about }: AlertStep, countedMs: number): TrackedAlert {
+function hold(
+  tracked: TrackedAlert,
+  issue: HealthIssue,
+  rule: AlertRule,
+  { atMs, about }: AlertStep,
+  countedMs: number,
+): TrackedAlert {
   const heldMs = tracked.present && tracked.told ? tracked.heldMs + countedMs : tracked.heldMs
   const { severity, by, sentence, cause, advice } = issue
   // An alert keeps the words it fired with.
   const words = tracked.alert.phase === 'pending' && { by, sentence, cause, advice }
   const told: AlertState = { ...tracked.alert, ...words, ...about(issue), severity, seenAtMs: atMs }
   const fires = told.phase === 'pending' && heldMs >= Math.max(rule.pendingForMs, issue.pendingForMsMin ?? 0)
-  return { alert: fires ? { ...told, phase: 'firing', firedAtMs: atMs } : told, present: true, told: true, heldMs, goneMs: 0 }
+  return {
+    alert: fires ? { ...told, phase: 'firing', firedAtMs: atMs } : told,
+    present: true,
+    told: true,
+    heldMs,
+    goneMs: 0,
+  }
 }
 
 function miss(tracked: TrackedAlert, rule: AlertRule, atMs: number, countedMs: number): TrackedAlert {
@@ -88,7 +117,10 @@ function miss(tracked: TrackedAlert, rule: AlertRule, atMs: number, countedMs: n
 const resolve = (alert: AlertState, atMs: number): AlertState => ({ ...alert, phase: 'resolved', resolvedAtMs: atMs })
 
 /** How much of the time since the last step was watched, and from when on it counts again. */
-function watchedSince({ lastStepMs, settledAtMs }: AlertBook, atMs: number): { countedMs: number; settledAtMs: number } {
+function watchedSince(
+  { lastStepMs, settledAtMs }: AlertBook,
+  atMs: number,
+): { countedMs: number; settledAtMs: number } {
   if (lastStepMs === null) return { countedMs: 0, settledAtMs }
   const passedMs = atMs - lastStepMs
   if (passedMs > ALERT_LIMITS.gapMs || passedMs < 0) return { countedMs: 0, settledAtMs: atMs + ALERT_LIMITS.settleMs }
@@ -127,12 +159,21 @@ export function stepAlerts(book: AlertBook, step: AlertStep): AlertOutcome {
 
 /** The book as it was left: what was firing fires on without being told again, and clocks start anew. */
 export function reopenBook(alerts: readonly AlertState[]): AlertBook {
-  const open = new Map(alerts.filter((alert) => alert.phase !== 'resolved').map((alert) => [alert.issueKey, { alert, present: false, told: false, heldMs: 0, goneMs: 0 }]))
+  const open = new Map(
+    alerts
+      .filter((alert) => alert.phase !== 'resolved')
+      .map((alert) => [alert.issueKey, { alert, present: false, told: false, heldMs: 0, goneMs: 0 }]),
+  )
   return { ...EMPTY_BOOK, open }
 }
 
 /** Returns the book with other states of some of its open alerts: acknowledged, silenced. */
 export function amend(book: AlertBook, alerts: readonly AlertState[]): AlertBook {
   const amended = new Map(alerts.map((alert) => [alert.issueKey, alert]))
-  return { ...book, open: new Map([...book.open].map(([key, tracked]) => [key, { ...tracked, alert: amended.get(key) ?? tracked.alert }])) }
+  return {
+    ...book,
+    open: new Map(
+      [...book.open].map(([key, tracked]) => [key, { ...tracked, alert: amended.get(key) ?? tracked.alert }]),
+    ),
+  }
 }

@@ -19,43 +19,90 @@ function world(files = new Map<string, unknown[]>()): {
 } {
   const clock = { nowMs: 1_000_000 }
   const saved: [AlertState, number][] = []
-  const latest = (until: number): AlertState[] => [...new Map(saved.filter(([, atMs]) => atMs <= until).map(([alert]) => [alert.id, alert])).values()]
+  const latest = (until: number): AlertState[] => [
+    ...new Map(saved.filter(([, atMs]) => atMs <= until).map(([alert]) => [alert.id, alert])).values(),
+  ]
   const alerts: AlertPersistence = {
     open: () => latest(Infinity).filter(({ phase }) => phase !== 'resolved'),
     save: (states, atMs) => states.forEach((alert) => saved.push([alert, atMs])),
-    resolved: (_clusterId, sinceMs) => latest(Infinity).filter(({ firedAtMs, resolvedAtMs }) => firedAtMs !== null && (resolvedAtMs ?? 0) >= sinceMs),
+    resolved: (_clusterId, sinceMs) =>
+      latest(Infinity).filter(({ firedAtMs, resolvedAtMs }) => firedAtMs !== null && (resolvedAtMs ?? 0) >= sinceMs),
     at: (_clusterId, atMs) => latest(atMs).filter(({ phase }) => phase !== 'resolved'),
   }
   const [told, transitions, paused]: [string[], string[], Set<string>] = [[], [], new Set()]
   return {
-    clock, told, transitions, paused, saved,
-    start: () => new Health({
-      engineRules: () => [],
-      alerts, kept: keptIn(files), isKnown: (id) => id !== 'gone', nowMs: () => clock.nowMs,
-      isPaused: (id) => paused.has(id), onTransition: (alert, kind) => {
-        transitions.push(`${kind} ${alert.issueKey}`)
-        if (kind === 'alert-fired' && alert.silencedUntilMs === null) told.push(alert.issueKey)
-      },
-    }),
+    clock,
+    told,
+    transitions,
+    paused,
+    saved,
+    start: () =>
+      new Health({
+        engineRules: () => [],
+        alerts,
+        kept: keptIn(files),
+        isKnown: (id) => id !== 'gone',
+        nowMs: () => clock.nowMs,
+        isPaused: (id) => paused.has(id),
+        onTransition: (alert, kind) => {
+          transitions.push(`${kind} ${alert.issueKey}`)
+          if (kind === 'alert-fired' && alert.silencedUntilMs === null) told.push(alert.issueKey)
+        },
+      }),
   }
 }
 
 const failed = (nodeId: string): HealthIssue => ({
-  key: `node-failed:${nodeId}`, code: 'node-failed', severity: 'warning', clusterId: 'c1', nodeId, by: ['console'],
-  sentence: { key: 'issue.node-failed', parameters: { name: nodeId, whyKey: 'reachability.timeout' } }, cause: 'cause.not-told', advice: 'advice.check-node',
+  key: `node-failed:${nodeId}`,
+  code: 'node-failed',
+  severity: 'warning',
+  clusterId: 'c1',
+  nodeId,
+  by: ['console'],
+  sentence: { key: 'issue.node-failed', parameters: { name: nodeId, whyKey: 'reachability.timeout' } },
+  cause: 'cause.not-told',
+  advice: 'advice.check-node',
 })
 const node = (id: string, stale: boolean): TopologyNode => ({
-  id, name: `name of ${id}`, endpoint: '', role: unknown('unreachable'), reachability: 'ok', voter: true, expected: true, stale, heardAtMs: 0, fence: unknown('unreachable'),
+  id,
+  name: `name of ${id}`,
+  endpoint: '',
+  role: unknown('unreachable'),
+  reachability: 'ok',
+  voter: true,
+  expected: true,
+  stale,
+  heardAtMs: 0,
+  fence: unknown('unreachable'),
 })
 function derivation(atMs: number, issues: readonly HealthIssue[], stale: readonly string[] = []): ClusterDerivation {
   return {
-    clusterId: 'c1', atMs, issues, state: 'quorate', writes: 'accepted', need: 'well', sentence: { key: 'state.stopped', parameters: {} },
-    leader: { value: null, by: '', atMs }, fence: { unknown: 'unreachable', by: '', atMs }, margin: { voters: 3, answering: 3, agreeing: 3, faulty: 0, needed: 2, canLose: 1, critical: [] },
-    topology: { nodes: ['n1', 'n2', 'n3'].map((id) => node(id, stale.includes(id))), links: [] }, matrix: { columns: [], rows: [] }, disagreements: [], positions: [], lag: [], groups: [],
+    clusterId: 'c1',
+    atMs,
+    issues,
+    state: 'quorate',
+    writes: 'accepted',
+    need: 'well',
+    sentence: { key: 'state.stopped', parameters: {} },
+    leader: { value: null, by: '', atMs },
+    fence: { unknown: 'unreachable', by: '', atMs },
+    margin: { voters: 3, answering: 3, agreeing: 3, faulty: 0, needed: 2, canLose: 1, critical: [] },
+    topology: { nodes: ['n1', 'n2', 'n3'].map((id) => node(id, stale.includes(id))), links: [] },
+    matrix: { columns: [], rows: [] },
+    disagreements: [],
+    positions: [],
+    lag: [],
+    groups: [],
   }
 }
 
-function watch(here: ReturnType<typeof world>, health: Health, seconds: number, issues: readonly HealthIssue[], stale: readonly string[] = []): void {
+function watch(
+  here: ReturnType<typeof world>,
+  health: Health,
+  seconds: number,
+  issues: readonly HealthIssue[],
+  stale: readonly string[] = [],
+): void {
   for (let i = 0; i < seconds; i += 1) {
     here.clock.nowMs += 1_000
     health.observe(derivation(here.clock.nowMs, issues, stale))
@@ -117,7 +164,10 @@ describe('alerts of a console', () => {
     const alertId = health.open()[0]?.id ?? ''
     expect(health.handlers['health.acknowledge']({ alertId, note: 'looking' }).ok).toBe(true)
     expect(here.start().open()[0]?.acknowledged).toEqual({ atMs: here.clock.nowMs, note: 'looking' })
-    expect(health.handlers['health.acknowledge']({ alertId: 'no', note: '' })).toMatchObject({ ok: false, error: { code: 'not-found' } })
+    expect(health.handlers['health.acknowledge']({ alertId: 'no', note: '' })).toMatchObject({
+      ok: false,
+      error: { code: 'not-found' },
+    })
   })
 
   test('past moments show what was then', () => {
@@ -139,9 +189,16 @@ describe('alerts of a console', () => {
     expect(here.start().handlers['health.setRule'](rule).ok).toBe(true)
     const health = here.start()
     expect(health.handlers['health.setRule']({ ...rule, code: 'high-latency', limit: 40 }).ok).toBe(true)
-    expect(health.handlers['health.setRule']({ ...rule, code: 'no-such' })).toMatchObject({ ok: false, error: { code: 'not-found' } })
+    expect(health.handlers['health.setRule']({ ...rule, code: 'no-such' })).toMatchObject({
+      ok: false,
+      error: { code: 'not-found' },
+    })
     watch(here, health, 1, [failed('n1')])
-    expect([list(health), health.rule('c1', rule.code)?.notify, here.start().thresholds('c1').highLatencyMs]).toEqual([['node-failed:n1 firing'], false, 40])
+    expect([list(health), health.rule('c1', rule.code)?.notify, here.start().thresholds('c1').highLatencyMs]).toEqual([
+      ['node-failed:n1 firing'],
+      false,
+      40,
+    ])
   })
 
   test('a paused cluster has none, and one that is gone keeps none', () => {
@@ -171,7 +228,14 @@ describe('alerts of a console', () => {
     const heard: number[] = []
     health.onChange(() => heard.push(health.open().length))
     for (let count = 60; count < 70; count += 1) {
-      health.together(() => health.observe(derivation((here.clock.nowMs += 50), Array.from({ length: count }, (_, at) => failed(`n${at}`)))))
+      health.together(() =>
+        health.observe(
+          derivation(
+            (here.clock.nowMs += 50),
+            Array.from({ length: count }, (_, at) => failed(`n${at}`)),
+          ),
+        ),
+      )
     }
     expect(heard).toEqual([60])
     here.clock.nowMs += 1_000
@@ -183,7 +247,10 @@ describe('alerts of a console', () => {
     const here = world()
     const health = here.start()
     const heard: string[][] = []
-    const opened = health.handlers['health.watch']({}, { push: (alerts) => heard.push(alerts.map(({ phase }) => phase)), end: () => {} })
+    const opened = health.handlers['health.watch'](
+      {},
+      { push: (alerts) => heard.push(alerts.map(({ phase }) => phase)), end: () => {} },
+    )
     watch(here, health, 4, [failed('n1')])
     if (opened.ok) opened.value()
     watch(here, health, 10, [])
@@ -193,12 +260,27 @@ describe('alerts of a console', () => {
 
 describe('silences', () => {
   const silence = (here: ReturnType<typeof world>, health: Health, wanted: Partial<NewSilence>) =>
-    health.handlers['silences.add']({ clusterId: null, members: [], rule: null, reason: 'new disk', fromMs: null, untilMs: here.clock.nowMs + MINUTE, ...wanted })
-  const quiet = (health: Health): string => health.open().flatMap((alert) => (alert.silencedUntilMs === null ? [] : [alert.issueKey])).sort().join(' ')
+    health.handlers['silences.add']({
+      clusterId: null,
+      members: [],
+      rule: null,
+      reason: 'new disk',
+      fromMs: null,
+      untilMs: here.clock.nowMs + MINUTE,
+      ...wanted,
+    })
+  const quiet = (health: Health): string =>
+    health
+      .open()
+      .flatMap((alert) => (alert.silencedUntilMs === null ? [] : [alert.issueKey]))
+      .sort()
+      .join(' ')
   const { nodeId: _nodeId, ...ofCluster } = failed('')
   const ISSUES = [
-    { ...failed('n1'), key: 'dead' }, { ...failed('n3'), key: 'link', code: 'link-failed', peerId: 'n1' },
-    { ...ofCluster, key: 'partition', code: 'link-failed', nodeIds: ['n1', 'n2'] }, { ...ofCluster, key: 'quorum', code: 'quorum-lost' },
+    { ...failed('n1'), key: 'dead' },
+    { ...failed('n3'), key: 'link', code: 'link-failed', peerId: 'n1' },
+    { ...ofCluster, key: 'partition', code: 'link-failed', nodeIds: ['n1', 'n2'] },
+    { ...ofCluster, key: 'quorum', code: 'quorum-lost' },
   ] as const
 
   test.each<[Partial<NewSilence>[], string]>([
@@ -240,21 +322,32 @@ describe('silences', () => {
   test('one that cannot match, is over, has no real end or is one too many is refused', () => {
     const here = world()
     const health = here.start()
-    for (const wanted of [{ rule: 'no-such' }, { clusterId: 'gone' }, { untilMs: 5 }, { untilMs: 1e15 }]) expect(silence(here, health, wanted).ok).toBe(false)
-    expect(Array.from({ length: SILENCE_LIMITS.silencesMax + 1 }, () => silence(here, health, {}).ok).indexOf(false)).toBe(SILENCE_LIMITS.silencesMax)
+    for (const wanted of [{ rule: 'no-such' }, { clusterId: 'gone' }, { untilMs: 5 }, { untilMs: 1e15 }])
+      expect(silence(here, health, wanted).ok).toBe(false)
+    expect(
+      Array.from({ length: SILENCE_LIMITS.silencesMax + 1 }, () => silence(here, health, {}).ok).indexOf(false),
+    ).toBe(SILENCE_LIMITS.silencesMax)
   })
 
   test('an alert that an earlier version silenced stays quiet', () => {
     const here = world()
     const health = here.start()
     watch(here, health, 5, [failed('n1')])
-    for (const alert of health.open()) here.saved.push([{ ...alert, silencedUntilMs: here.clock.nowMs + MINUTE }, here.clock.nowMs])
+    for (const alert of health.open())
+      here.saved.push([{ ...alert, silencedUntilMs: here.clock.nowMs + MINUTE }, here.clock.nowMs])
     expect(quiet(here.start())).toBe('node-failed:n1')
   })
 })
 
 test('a cluster has its own changes over its set, and its set over the defaults of an older file', () => {
-  const rule = { code: 'high-latency', enabled: true, pendingForMs: 5_000, resolveAfterMs: 10_000, notify: false, limit: 40 }
+  const rule = {
+    code: 'high-latency',
+    enabled: true,
+    pendingForMs: 5_000,
+    resolveAfterMs: 10_000,
+    notify: false,
+    limit: 40,
+  }
   const here = world(new Map([['alert-rules', [rule, 'nonsense']]]))
   const { handlers } = here.start()
   const limits = () => ['c1', 'c2'].map((clusterId) => here.start().thresholds(clusterId).highLatencyMs)

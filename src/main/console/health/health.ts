@@ -1,6 +1,13 @@
 /** Alerts of all clusters: the book of each, the calls of a window, and what is kept. */
 import type { EngineRule } from '../../../contract/engines'
-import { isRinging, membersOf, type AlertMember, type AlertRule, type AlertState, type healthContract } from '../../../contract/health'
+import {
+  isRinging,
+  membersOf,
+  type AlertMember,
+  type AlertRule,
+  type AlertState,
+  type healthContract,
+} from '../../../contract/health'
 import { quietUntilMs, type Silence, type silencesContract } from '../../../contract/silences'
 import { diff, fail, ok, type Result } from '../../../core/base'
 import { DEFAULT_THRESHOLDS, type ClusterDerivation, type HealthIssue, type Thresholds } from '../../../core/observe'
@@ -39,18 +46,32 @@ export interface HealthPorts {
   readonly onTransition: (alert: AlertState, kind: AlertTransition) => void
 }
 
-export type AlertTransition = 'alert-fired' | 'alert-resolved' | 'alert-acknowledged' | 'alert-silenced' | 'alert-unsilenced'
+export type AlertTransition =
+  | 'alert-fired'
+  | 'alert-resolved'
+  | 'alert-acknowledged'
+  | 'alert-silenced'
+  | 'alert-unsilenced'
 
 /** What follows from members that are not there yet. */
 const OF_ABSENCE = ['quorum-at-risk', 'low-availability', 'no-leader']
-/** Each listener walks all open alerts, and a window is sent all of them. From this many on, listeners are told less often. */
+/**
+ * Each listener walks all open alerts, and a window is sent all of them. From this many on, listeners are told less
+ * often.
+ */
 const STORM = { alerts: 50, tellEveryMs: 1_000 } as const
 const SEVERITIES = ['critical', 'warning', 'info']
 
-const idsIn = (alert: AlertState): string => membersOf(alert).map(({ id }) => id).join()
+const idsIn = (alert: AlertState): string =>
+  membersOf(alert)
+    .map(({ id }) => id)
+    .join()
 const gravestFirst = (left: AlertState, right: AlertState): number =>
-  Number(right.phase === 'firing') - Number(left.phase === 'firing') || SEVERITIES.indexOf(left.severity) - SEVERITIES.indexOf(right.severity) || right.sinceMs - left.sinceMs
-const newestFirst = (left: AlertState, right: AlertState): number => (right.firedAtMs ?? right.sinceMs) - (left.firedAtMs ?? left.sinceMs)
+  Number(right.phase === 'firing') - Number(left.phase === 'firing') ||
+  SEVERITIES.indexOf(left.severity) - SEVERITIES.indexOf(right.severity) ||
+  right.sinceMs - left.sinceMs
+const newestFirst = (left: AlertState, right: AlertState): number =>
+  (right.firedAtMs ?? right.sinceMs) - (left.firedAtMs ?? left.sinceMs)
 
 export class Health {
   private readonly ports: HealthPorts
@@ -63,7 +84,10 @@ export class Health {
   /** The silences that the open alerts were last held against. */
   private inForce: readonly Silence[]
   /** By the rules of a cluster, which are another map after each change. */
-  private readonly lastThresholds = new WeakMap<object, { readonly base: Thresholds; readonly thresholds: Thresholds }>()
+  private readonly lastThresholds = new WeakMap<
+    object,
+    { readonly base: Thresholds; readonly thresholds: Thresholds }
+  >()
   private isGathering = false
   private hasUntoldChanges = false
   private toldAtMs = -Infinity
@@ -77,7 +101,8 @@ export class Health {
     this.silences.takeUp(left)
     this.inForce = this.silences.inForce()
     const open = left.map((alert) => ({ ...alert, silencedUntilMs: quietUntilMs(this.inForce, alert) }))
-    for (const clusterId of new Set(open.map((alert) => alert.clusterId))) this.books.set(clusterId, reopenBook(open.filter((alert) => alert.clusterId === clusterId)))
+    for (const clusterId of new Set(open.map((alert) => alert.clusterId)))
+      this.books.set(clusterId, reopenBook(open.filter((alert) => alert.clusterId === clusterId)))
   }
 
   readonly handlers = {
@@ -88,7 +113,8 @@ export class Health {
     'health.at': ({ clusterId, atMs }) => ok([...this.ports.alerts.at(clusterId, atMs)].sort(gravestFirst)),
     'health.acknowledge': ({ alertId, note }) => {
       const found = this.open().find(({ id }) => id === alertId)
-      if (found === undefined) return fail('not-found', 'There is no such open alert.', 'It may have been resolved meanwhile.')
+      if (found === undefined)
+        return fail('not-found', 'There is no such open alert.', 'It may have been resolved meanwhile.')
       const alert = { ...found, acknowledged: { atMs: this.ports.nowMs(), note } }
       this.amend(alert.clusterId, [alert])
       this.ports.onTransition(alert, 'alert-acknowledged')
@@ -96,13 +122,16 @@ export class Health {
       return ok(null)
     },
     'health.rules': ({ clusterId = null }) => this.refuse(clusterId) ?? ok([...this.rules.of(clusterId).values()]),
-    'health.setRule': ({ clusterId = null, code, ...change }) => this.refuse(clusterId) ?? this.rules.change(clusterId, code, change),
-    'health.resetRule': ({ clusterId = null, code }) => this.refuse(clusterId) ?? this.rules.change(clusterId, code, null),
+    'health.setRule': ({ clusterId = null, code, ...change }) =>
+      this.refuse(clusterId) ?? this.rules.change(clusterId, code, change),
+    'health.resetRule': ({ clusterId = null, code }) =>
+      this.refuse(clusterId) ?? this.rules.change(clusterId, code, null),
     'health.ruleSet': ({ clusterId }) => ok(this.rules.setOf(clusterId)),
     'health.useRuleSet': ({ clusterId, set }) => this.refuse(clusterId) ?? this.rules.useSet(clusterId, set),
     'silences.list': () => ok(this.silences.list()),
     'silences.add': (wanted) => {
-      if (wanted.rule !== null && !this.rules.of(null).has(wanted.rule)) return noSuchRule(wanted.rule, this.rules.of(wanted.clusterId).values())
+      if (wanted.rule !== null && !this.rules.of(null).has(wanted.rule))
+        return noSuchRule(wanted.rule, this.rules.of(wanted.clusterId).values())
       const added = this.refuse(wanted.clusterId) ?? this.silences.add(wanted)
       this.applySilences()
       return added
@@ -115,7 +144,11 @@ export class Health {
     'silences.watch': (_input, sink) => {
       let told = this.silences.list()
       sink.push(told)
-      return ok(this.onChange(() => { if (told !== this.silences.list()) sink.push((told = this.silences.list())) }))
+      return ok(
+        this.onChange(() => {
+          if (told !== this.silences.list()) sink.push((told = this.silences.list()))
+        }),
+      )
     },
     'health.watch': (_input, sink) => {
       const push = (): void => sink.push(this.open())
@@ -124,7 +157,10 @@ export class Health {
     },
   } satisfies Handlers<typeof healthContract & typeof silencesContract>
 
-  /** The state of a cluster now. Call it for each new derivation, and each second where there is none. `starting`: members whose process the console is starting. */
+  /**
+   * The state of a cluster now. Call it for each new derivation, and each second where there is none. `starting`:
+   * members whose process the console is starting.
+   */
   observe(derivation: ClusterDerivation, starting: readonly string[] = []): void {
     const { clusterId, issues, state, topology } = derivation
     const atMs = derivation.atMs
@@ -133,11 +169,21 @@ export class Health {
     const before = this.books.get(clusterId) ?? EMPTY_BOOK
     const stale = new Set(topology.nodes.flatMap((node) => (node.stale ? [node.id] : [])))
     const { book, changed, fired } = stepAlerts(before, {
-      clusterId, atMs, issues, rules: this.rules.of(clusterId), paused: this.ports.isPaused(clusterId), about: (issue) => this.about(issue),
-      isExpected: ({ code, nodeId }) => (code === 'node-failed' ? starting.includes(nodeId ?? '') : starting.length > 0 && OF_ABSENCE.includes(code)),
+      clusterId,
+      atMs,
+      issues,
+      rules: this.rules.of(clusterId),
+      paused: this.ports.isPaused(clusterId),
+      about: (issue) => this.about(issue),
+      isExpected: ({ code, nodeId }) =>
+        code === 'node-failed' ? starting.includes(nodeId ?? '') : starting.length > 0 && OF_ABSENCE.includes(code),
       canTell: ({ nodeId, peerId, phase }) => {
         // Losing sight of a member is no recovery. An alert that only waited has lost its ground.
-        if (phase === 'firing' && topology.nodes.some(({ id, isUnobserved }) => isUnobserved && (id === nodeId || id === peerId))) return false
+        if (
+          phase === 'firing' &&
+          topology.nodes.some(({ id, isUnobserved }) => isUnobserved && (id === nodeId || id === peerId))
+        )
+          return false
         if (nodeId !== null && stale.has(nodeId)) return false
         return peerId !== null ? !stale.has(peerId) : nodeId !== null || state !== 'unknown'
       },
@@ -147,17 +193,26 @@ export class Health {
     // What only reads differently is shown, but is no transition to keep.
     const kept = changed.filter((alert) => {
       const was = before.open.get(alert.issueKey)?.alert
-      return was?.phase !== alert.phase || was.severity !== alert.severity || was.silencedUntilMs !== alert.silencedUntilMs || idsIn(was) !== idsIn(alert)
+      return (
+        was?.phase !== alert.phase ||
+        was.severity !== alert.severity ||
+        was.silencedUntilMs !== alert.silencedUntilMs ||
+        idsIn(was) !== idsIn(alert)
+      )
     })
     if (kept.length > 0) this.ports.alerts.save(kept, atMs)
-    for (const alert of kept) if (alert.phase === 'resolved' && alert.firedAtMs !== null) this.ports.onTransition(alert, 'alert-resolved')
+    for (const alert of kept)
+      if (alert.phase === 'resolved' && alert.firedAtMs !== null) this.ports.onTransition(alert, 'alert-resolved')
     for (const alert of fired) {
       this.ports.onTransition(alert, 'alert-fired')
     }
     this.changed()
   }
 
-  /** Listeners hear of all changes of `work` once, at its end. In a storm they may hear at the end of a later call, so call it on every beat. */
+  /**
+   * Listeners hear of all changes of `work` once, at its end. In a storm they may hear at the end of a later call, so
+   * call it on every beat.
+   */
   together(work: () => void): void {
     if (this.isGathering) return work()
     this.isGathering = true
@@ -175,7 +230,10 @@ export class Health {
     return books.flatMap((book) => [...book.open.values()].map(({ alert }) => alert)).sort(gravestFirst)
   }
 
-  /** What to derive with, so that issues appear at the limits of the rules. The very same object while nothing in it changes. */
+  /**
+   * What to derive with, so that issues appear at the limits of the rules. The very same object while nothing in it
+   * changes.
+   */
   thresholds(clusterId: string, base = DEFAULT_THRESHOLDS): Thresholds {
     const byCode = this.rules.of(clusterId)
     const last = this.lastThresholds.get(byCode)
@@ -191,15 +249,27 @@ export class Health {
     return this.rules.of(clusterId).get(code) ?? null
   }
 
-  /** Whether an alert of this rule about this member would be quiet now. Null is matched only by silences that name no member, or no rule. */
+  /**
+   * Whether an alert of this rule about this member would be quiet now. Null is matched only by silences that name no
+   * member, or no rule.
+   */
   isSilenced(clusterId: string, nodeId: string | null, code: string | null): boolean {
-    return quietUntilMs(this.inForce, { clusterId, nodeId, code, peerId: null, members: this.named(clusterId, nodeId === null ? [] : [nodeId]) }) !== null
+    return (
+      quietUntilMs(this.inForce, {
+        clusterId,
+        nodeId,
+        code,
+        peerId: null,
+        members: this.named(clusterId, nodeId === null ? [] : [nodeId]),
+      }) !== null
+    )
   }
 
   /** Lets silences begin and end. Call it each second. */
   tick(): void {
     const inForce = this.silences.inForce()
-    if (inForce.length !== this.inForce.length || inForce.some((each, i) => each !== this.inForce[i])) this.applySilences()
+    if (inForce.length !== this.inForce.length || inForce.some((each, i) => each !== this.inForce[i]))
+      this.applySilences()
   }
 
   /** Tells when an alert or a silence has changed, begun or ended. */
@@ -227,7 +297,9 @@ export class Health {
 
   /** Null if the cluster is known, or none is named. */
   private refuse(clusterId: string | null): Result<never, CommonErrorCode> | null {
-    return clusterId === null || this.ports.isKnown(clusterId) ? null : fail('not-found', 'There is no such cluster.', 'It may have been removed.')
+    return clusterId === null || this.ports.isKnown(clusterId)
+      ? null
+      : fail('not-found', 'There is no such cluster.', 'It may have been removed.')
   }
 
   private named(clusterId: string, ids: readonly string[]): AlertMember[] {
@@ -235,9 +307,24 @@ export class Health {
     return ids.map((id) => ({ id, name: known.find((each) => each.id === id)?.name ?? id }))
   }
 
-  private about({ clusterId, code, nodeId, peerId, nodeIds }: HealthIssue): Pick<AlertState, 'members' | 'silencedUntilMs'> {
+  private about({
+    clusterId,
+    code,
+    nodeId,
+    peerId,
+    nodeIds,
+  }: HealthIssue): Pick<AlertState, 'members' | 'silencedUntilMs'> {
     const members = this.named(clusterId, nodeIds ?? [nodeId, peerId].filter((id) => id !== undefined))
-    return { members, silencedUntilMs: quietUntilMs(this.inForce, { clusterId, code, nodeId: nodeId ?? null, peerId: peerId ?? null, members }) }
+    return {
+      members,
+      silencedUntilMs: quietUntilMs(this.inForce, {
+        clusterId,
+        code,
+        nodeId: nodeId ?? null,
+        peerId: peerId ?? null,
+        members,
+      }),
+    }
   }
 
   private applySilences(): void {
@@ -247,9 +334,14 @@ export class Health {
         const silencedUntilMs = quietUntilMs(this.inForce, was)
         return silencedUntilMs === was.silencedUntilMs ? [] : [{ was, alert: { ...was, silencedUntilMs } }]
       })
-      if (changes.length > 0) this.amend(clusterId, changes.map(({ alert }) => alert))
+      if (changes.length > 0)
+        this.amend(
+          clusterId,
+          changes.map(({ alert }) => alert),
+        )
       for (const { was, alert } of changes) {
-        if (isRinging(was) !== isRinging(alert)) this.ports.onTransition(alert, isRinging(was) ? 'alert-silenced' : 'alert-unsilenced')
+        if (isRinging(was) !== isRinging(alert))
+          this.ports.onTransition(alert, isRinging(was) ? 'alert-silenced' : 'alert-unsilenced')
       }
     }
     this.changed()
@@ -261,7 +353,10 @@ export class Health {
   }
 
   private isTooSoonToTell(): boolean {
-    return Math.abs(this.ports.nowMs() - this.toldAtMs) < STORM.tellEveryMs && [...this.books.values()].reduce((sum, { open }) => sum + open.size, 0) >= STORM.alerts
+    return (
+      Math.abs(this.ports.nowMs() - this.toldAtMs) < STORM.tellEveryMs &&
+      [...this.books.values()].reduce((sum, { open }) => sum + open.size, 0) >= STORM.alerts
+    )
   }
 
   private changed(): void {

@@ -1,6 +1,7 @@
 /**
- * Which rules hold where. Four layers, each over the one before: the built-in rules, the user's changes for all clusters, the ready set of a
- * cluster, and the user's changes for that cluster. A change holds only the fields that differ, so the others go on following the layers below.
+ * Which rules hold where. Four layers, each over the one before: the built-in rules, the user's changes for all
+ * clusters, the ready set of a cluster, and the user's changes for that cluster. A change holds only the fields that
+ * differ, so the others go on following the layers below.
  */
 import * as v from 'valibot'
 import type { CommonErrorCode } from '../../../contract/define'
@@ -12,23 +13,38 @@ import { RULE_SETS } from './rule-sets'
 import { asAlertRule, DEFAULT_RULES } from './rules'
 
 /** An entry changes the rule `code`, or names the `set` of its cluster. */
-const entrySchema = v.object({ clusterId: v.nullish(v.string(), null), ...v.partial(v.object({ code: v.string(), set: v.picklist(RULE_SET_NAMES), ...ruleFields })).entries })
+const entrySchema = v.object({
+  clusterId: v.nullish(v.string(), null),
+  ...v.partial(v.object({ code: v.string(), set: v.picklist(RULE_SET_NAMES), ...ruleFields })).entries,
+})
 type Entry = v.InferOutput<typeof entrySchema>
 const FIELDS = Object.keys(ruleFields) as (keyof typeof ruleFields)[]
 
 /** A rule without a limit gets none. */
 const changed = (rule: AlertRule, change: Partial<Entry> = {}): AlertRule => ({
-  ...(rule.source !== undefined && { source: rule.source }), code: rule.code, enabled: change.enabled ?? rule.enabled, notify: change.notify ?? rule.notify,
-  pendingForMs: change.pendingForMs ?? rule.pendingForMs, resolveAfterMs: change.resolveAfterMs ?? rule.resolveAfterMs,
+  ...(rule.source !== undefined && { source: rule.source }),
+  code: rule.code,
+  enabled: change.enabled ?? rule.enabled,
+  notify: change.notify ?? rule.notify,
+  pendingForMs: change.pendingForMs ?? rule.pendingForMs,
+  resolveAfterMs: change.resolveAfterMs ?? rule.resolveAfterMs,
   limit: rule.limit && { ...rule.limit, value: change.limit ?? rule.limit.value },
 })
 
 function differences(before: AlertRule, after: AlertRule) {
-  const valueOf = (rule: AlertRule, field: (typeof FIELDS)[number]) => (field === 'limit' ? rule.limit?.value : rule[field])
-  return FIELDS.flatMap((field) => (valueOf(before, field) === valueOf(after, field) ? [] : [[field, valueOf(after, field)] as const]))
+  const valueOf = (rule: AlertRule, field: (typeof FIELDS)[number]) =>
+    field === 'limit' ? rule.limit?.value : rule[field]
+  return FIELDS.flatMap((field) =>
+    valueOf(before, field) === valueOf(after, field) ? [] : [[field, valueOf(after, field)] as const],
+  )
 }
 
-export const noSuchRule = (code: string, rules: Iterable<AlertRule>) => fail('not-found', `There is no rule called ${code}.`, `There are: ${Array.from(rules, (each) => each.code).join(', ')}.`)
+export const noSuchRule = (code: string, rules: Iterable<AlertRule>) =>
+  fail(
+    'not-found',
+    `There is no rule called ${code}.`,
+    `There are: ${Array.from(rules, (each) => each.code).join(', ')}.`,
+  )
 
 /** A `clusterId` of null stands for all clusters. */
 export class RuleBook {
@@ -44,10 +60,14 @@ export class RuleBook {
   }
 
   of(clusterId: string | null): ReadonlyMap<string, AlertRule> {
-    const rules = this.resolved.get(clusterId) ?? new Map(this.inherited(clusterId).map((below) => {
-      const rule = changed(below, this.entry(clusterId, below.code))
-      return [rule.code, { ...rule, isChanged: differences(below, rule).length > 0 }]
-    }))
+    const rules =
+      this.resolved.get(clusterId) ??
+      new Map(
+        this.inherited(clusterId).map((below) => {
+          const rule = changed(below, this.entry(clusterId, below.code))
+          return [rule.code, { ...rule, isChanged: differences(below, rule).length > 0 }]
+        }),
+      )
     this.resolved.set(clusterId, rules)
     return rules
   }
@@ -65,19 +85,30 @@ export class RuleBook {
     const below = this.inherited(clusterId).find((each) => each.code === code)
     if (below === undefined) return noSuchRule(code, this.inherited(clusterId))
     const own = change === null ? [] : differences(below, changed(this.of(clusterId).get(code) ?? below, change))
-    return this.keep([...this.without(clusterId, code), ...(own.length === 0 ? [] : [{ clusterId, code, ...Object.fromEntries(own) }])])
+    return this.keep([
+      ...this.without(clusterId, code),
+      ...(own.length === 0 ? [] : [{ clusterId, code, ...Object.fromEntries(own) }]),
+    ])
   }
 
   forget(clusterId: string): void {
     this.resolved.delete(clusterId)
-    if (this.entries.some((each) => each.clusterId === clusterId)) this.keep(this.entries.filter((each) => each.clusterId !== clusterId))
+    if (this.entries.some((each) => each.clusterId === clusterId))
+      this.keep(this.entries.filter((each) => each.clusterId !== clusterId))
   }
 
   private inherited(clusterId: string | null): readonly AlertRule[] {
-    const built = [...DEFAULT_RULES, ...this.engineRules(clusterId).filter(({ isLayout }) => !isLayout).map(asAlertRule)]
+    const built = [
+      ...DEFAULT_RULES,
+      ...this.engineRules(clusterId)
+        .filter(({ isLayout }) => !isLayout)
+        .map(asAlertRule),
+    ]
     if (clusterId === null) return built
     const set = this.setOf(clusterId)
-    return built.map((rule) => changed(this.of(null).get(rule.code) ?? rule, set === null ? {} : RULE_SETS[rule.code]?.[set]))
+    return built.map((rule) =>
+      changed(this.of(null).get(rule.code) ?? rule, set === null ? {} : RULE_SETS[rule.code]?.[set]),
+    )
   }
 
   private entry(clusterId: string | null, code: string | undefined): Entry | undefined {

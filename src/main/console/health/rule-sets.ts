@@ -1,10 +1,18 @@
-/** Ready sets of limits, by how far apart the members are. Distance changes nothing for a rule that is not named here. */
+/**
+ * Ready sets of limits, by how far apart the members are. Distance changes nothing for a rule that is not named here.
+ */
 import type { RuleSetName } from '../../../contract/health'
 
 type Tuning = Readonly<Partial<Record<'limit' | 'pendingForMs' | 'resolveAfterMs', number>>>
-const row = (local: Tuning, sameSite: Tuning, wan: Tuning): Readonly<Record<RuleSetName, Tuning>> => ({ local, 'same-site': sameSite, wan })
-const waits = (local: number, sameSite: number, wan: number) => row({ pendingForMs: local }, { pendingForMs: sameSite }, { pendingForMs: wan, resolveAfterMs: wan })
-const limits = (local: number, sameSite: number, wan: number) => row({ limit: local }, { limit: sameSite }, { limit: wan })
+const row = (local: Tuning, sameSite: Tuning, wan: Tuning): Readonly<Record<RuleSetName, Tuning>> => ({
+  local,
+  'same-site': sameSite,
+  wan,
+})
+const waits = (local: number, sameSite: number, wan: number) =>
+  row({ pendingForMs: local }, { pendingForMs: sameSite }, { pendingForMs: wan, resolveAfterMs: wan })
+const limits = (local: number, sameSite: number, wan: number) =>
+  row({ limit: local }, { limit: sameSite }, { limit: wan })
 
 export const RULE_SETS: Readonly<Record<string, ReturnType<typeof row>>> = {
   // Election timeouts grow with the round trip, and a long way loses packets now and then.
@@ -17,7 +25,11 @@ export const RULE_SETS: Readonly<Record<string, ReturnType<typeof row>>> = {
   'low-availability': waits(2_000, 3_000, 10_000),
   'link-failed': waits(3_000, 5_000, 15_000),
   'host-away': waits(5_000, 10_000, 30_000),
-  'high-latency': row({ limit: 50, pendingForMs: 5_000 }, { limit: 150, pendingForMs: 10_000 }, { limit: 500, pendingForMs: 30_000 }),
+  'high-latency': row(
+    { limit: 50, pendingForMs: 5_000 },
+    { limit: 150, pendingForMs: 10_000 },
+    { limit: 500, pendingForMs: 30_000 },
+  ),
   'replication-lag': limits(1_000, 2_000, 10_000),
   'host-clock': limits(250, 500, 1_000),
   'clock-offset': limits(500, 1_000, 2_000),

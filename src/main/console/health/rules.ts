@@ -2,13 +2,17 @@ import type { EngineRule } from '../../../contract/engines'
 import type { AlertRule } from '../../../contract/health'
 import { DEFAULT_THRESHOLDS, type IssueCode, type Thresholds } from '../../../core/observe'
 
-const rule = (code: IssueCode, pendingForMs: number, resolveAfterMs: number, notify: boolean, limit: AlertRule['limit'] = null): AlertRule => ({
-  code, enabled: true, pendingForMs, resolveAfterMs, notify, limit,
-})
+const rule = (
+  code: IssueCode,
+  pendingForMs: number,
+  resolveAfterMs: number,
+  notify: boolean,
+  limit: AlertRule['limit'] = null,
+): AlertRule => ({ code, enabled: true, pendingForMs, resolveAfterMs, notify, limit })
 
 /**
- * Quick enough to see in a sandbox, slow enough to sit out an election (under half a second on loopback, a few seconds in
- * etcd). One failure raises several alerts: only the ones that say most are notified.
+ * Quick enough to see in a sandbox, slow enough to sit out an election (under half a second on loopback, a few seconds
+ * in etcd). One failure raises several alerts: only the ones that say most are notified.
  */
 export const DEFAULT_RULES: readonly AlertRule[] = [
   rule('quorum-lost', 1_000, 2_000, true),
@@ -51,11 +55,33 @@ export const DEFAULT_RULES: readonly AlertRule[] = [
 
 const ENGINE_RESOLVE_AFTER_MS = 5_000
 
-export const asAlertRule = ({ code, pendingForMs, severity, isEffect, stopsWrites, limit, source }: EngineRule): AlertRule =>
-  ({ ...rule(code, pendingForMs, ENGINE_RESOLVE_AFTER_MS, severity !== 'info' && (isEffect !== true || stopsWrites === true), limit && { value: limit.value, unit: limit.unit }), source })
+export const asAlertRule = ({
+  code,
+  pendingForMs,
+  severity,
+  isEffect,
+  stopsWrites,
+  limit,
+  source,
+}: EngineRule): AlertRule => ({
+  ...rule(
+    code,
+    pendingForMs,
+    ENGINE_RESOLVE_AFTER_MS,
+    severity !== 'info' && (isEffect !== true || stopsWrites === true),
+    limit && { value: limit.value, unit: limit.unit },
+  ),
+  source,
+})
 
-/** The rules of an engine that are switched on, with the limits that the user has set. Without `rules`: as the engine brings them. */
-export function engineLimits(own: readonly EngineRule[], rules: readonly AlertRule[] = []): Pick<Thresholds, 'engineRules'> {
+/**
+ * The rules of an engine that are switched on, with the limits that the user has set. Without `rules`: as the engine
+ * brings them.
+ */
+export function engineLimits(
+  own: readonly EngineRule[],
+  rules: readonly AlertRule[] = [],
+): Pick<Thresholds, 'engineRules'> {
   const limits = own.flatMap(({ code, limit, pendingForMs: _pending, source: _source, words: _words, ...flags }) => {
     const set = rules.find((each) => each.code === code)
     // Switching a rule off ends its alert. It does not make the summary claim that writes go on.
@@ -67,10 +93,12 @@ export function engineLimits(own: readonly EngineRule[], rules: readonly AlertRu
 
 /** The thresholds that derivations must use, so that an issue appears at the limit its rule states. */
 export function thresholdsOf(rules: readonly AlertRule[], base: Thresholds = DEFAULT_THRESHOLDS): Thresholds {
-  const limit = (code: IssueCode, otherwise: number): number => rules.find((each) => each.code === code)?.limit?.value ?? otherwise
+  const limit = (code: IssueCode, otherwise: number): number =>
+    rules.find((each) => each.code === code)?.limit?.value ?? otherwise
   const rulesOff = rules.flatMap(({ code, enabled }) => (enabled ? [] : [code]))
   return {
-    ...base, ...(rulesOff.length > 0 && { rulesOff }),
+    ...base,
+    ...(rulesOff.length > 0 && { rulesOff }),
     highLatencyMs: limit('high-latency', base.highLatencyMs),
     lowAvailabilityShare: limit('low-availability', base.lowAvailabilityShare),
     lagEntries: limit('replication-lag', base.lagEntries),

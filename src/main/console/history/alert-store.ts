@@ -7,7 +7,13 @@ function alertsFrom(texts: readonly unknown[]): AlertState[] {
     if (typeof text !== 'string') return []
     try {
       const value: unknown = JSON.parse(text)
-      const sound = typeof value === 'object' && value !== null && 'id' in value && 'phase' in value && 'clusterId' in value && 'issueKey' in value
+      const sound =
+        typeof value === 'object' &&
+        value !== null &&
+        'id' in value &&
+        'phase' in value &&
+        'clusterId' in value &&
+        'issueKey' in value
       return sound ? [value as AlertState] : []
     } catch {
       return []
@@ -71,6 +77,8 @@ export class AlertStore {
   }
 
   forget(clusterId: string): void {
-    this.db.prepare('DELETE FROM alert_transition WHERE alert_id IN (SELECT id FROM alert WHERE cluster_id = ?)').run(clusterId)
+    this.db
+      .prepare('DELETE FROM alert_transition WHERE alert_id IN (SELECT id FROM alert WHERE cluster_id = ?)')
+      .run(clusterId)
   }
 }

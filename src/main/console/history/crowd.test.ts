@@ -7,15 +7,25 @@ import { scratch, START } from './recorded.fixture'
 
 const place = scratch()
 afterEach(() => place.dispose())
-const value = <Value>(result: Result<Value>): Value => present(result.ok ? result.value : null, 'the history can be read')
+const value = <Value>(result: Result<Value>): Value =>
+  present(result.ok ? result.value : null, 'the history can be read')
 
 test('2,000 busy queues that come and go take little room, and are all there after a restart', () => {
   const history = place.open()
   history.recordExpected('c1', START, expecting(BROKERS))
   for (let round = 0; round < 10; round += 1) {
-    const word = (id: string, at: number) => queueWord(id, at, { committed: 100 + round, ...(at === 1_500 && round >= 5 && { leaderId: 'mq2', term: 4 }) })
+    const word = (id: string, at: number) =>
+      queueWord(id, at, { committed: 100 + round, ...(at === 1_500 && round >= 5 && { leaderId: 'mq2', term: 4 }) })
     const odd = (id: string) => ['__proto__', '$bigint'].map((groupId) => ({ ...word(id, 0), groupId }))
-    for (const id of BROKERS) history.record(broker(id, [...odd(id), ...Array.from({ length: 2_000 + round }, (_, at) => word(id, at))], START + round * 1_000), new Set(['q7']))
+    for (const id of BROKERS)
+      history.record(
+        broker(
+          id,
+          [...odd(id), ...Array.from({ length: 2_000 + round }, (_, at) => word(id, at))],
+          START + round * 1_000,
+        ),
+        new Set(['q7']),
+      )
     if (round === 7) history.breakOff('c1')
     history.tick()
   }
@@ -27,9 +37,17 @@ test('2,000 busy queues that come and go take little room, and are all there aft
   expect(say(derive(moment, moment.atMs).sentence)).toBe('Writes go on. Each of 2,008 queues can lose 1.')
   const wordOn = (groupId: string) => moment.observations[0]?.groups.find((each) => each.groupId === groupId)
   expect(wordOn('q7')).toEqual(queueWord('mq1', 7, { committed: 106 }))
-  expect(wordOn('q1500')).toMatchObject({ leaderId: 'mq2', fence: { value: 4n }, log: { committed: { unknown: 'not-measured' } } })
+  expect(wordOn('q1500')).toMatchObject({
+    leaderId: 'mq2',
+    fence: { value: 4n },
+    log: { committed: { unknown: 'not-measured' } },
+  })
 
   expect(toJson(value(again.recording('c1', START, START + 9_000, 100))).length).toBeLessThan(20_000)
   const { changes } = value(again.recording('c1', START + 3_000, START + 6_000, 100, 'q1500'))
-  expect(changes.filter(({ nodeId }) => nodeId === 'mq2').map(({ groups }) => groups.map(({ role }) => role))).toEqual([['follower'], ['leader'], ['leader']])
+  expect(changes.filter(({ nodeId }) => nodeId === 'mq2').map(({ groups }) => groups.map(({ role }) => role))).toEqual([
+    ['follower'],
+    ['leader'],
+    ['leader'],
+  ])
 })

@@ -1,15 +1,21 @@
 /**
- * How the words of a member with many groups are recorded. Of every group the history keeps role, leader, fence and members; figures only of a few.
- * Figures of thousands of groups change with every answer, and would fill any disk.
+ * How the words of a member with many groups are recorded. Of every group the history keeps role, leader, fence and
+ * members; figures only of a few. Figures of thousands of groups change with every answer, and would fill any disk.
  */
 import { GROUPS_RECORDED_WHOLE_MAX } from '../../../contract/history'
 import { isUnknown, type GroupObservation, type NodeObservation } from '../../../core/observation'
 import { isAlike, outliner, wordsOfOutline, type ClusterDerivation } from '../../../core/observe'
 
-/** By outline, then by shelf, then by the key of a group: the value of its fence. A change copies one shelf, not all groups. */
+/**
+ * By outline, then by shelf, then by the key of a group: the value of its fence. A change copies one shelf, not all
+ * groups.
+ */
 type Crowd = Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, string>>>>>>
 
-/** With a crowd, `groups` holds only the words whose figures are kept. A sharded cluster has a few dozen groups at most, and keeps all. */
+/**
+ * With a crowd, `groups` holds only the words whose figures are kept. A sharded cluster has a few dozen groups at most,
+ * and keeps all.
+ */
 export type Recorded = NodeObservation & { readonly crowd?: Crowd }
 
 const SHELVES = 16
@@ -26,13 +32,18 @@ const keyOf = (groupId: string): string => `:${groupId}`
 function crowdOf(words: readonly GroupObservation[]): Crowd {
   const crowd: Record<string, Record<string, Record<string, string>>> = {}
   const outlineOf = outliner()
-  for (const word of words) ((crowd[outlineOf(word)] ??= {})[shelfOf(word.groupId)] ??= {})[keyOf(word.groupId)] = isUnknown(word.fence) ? '0' : String(word.fence.value)
+  for (const word of words)
+    ((crowd[outlineOf(word)] ??= {})[shelfOf(word.groupId)] ??= {})[keyOf(word.groupId)] = isUnknown(word.fence)
+      ? '0'
+      : String(word.fence.value)
   return crowd
 }
 
 /** The groups whose figures are kept: the first few, and those of the worst that are not well. */
 export const groupsWithFigures = ({ groups }: ClusterDerivation): ReadonlySet<string> =>
-  new Set(groups.flatMap(({ groupId, need }, at) => (at < GROUPS_RECORDED_WHOLE_MAX || need !== 'well' ? [groupId] : [])))
+  new Set(
+    groups.flatMap(({ groupId, need }, at) => (at < GROUPS_RECORDED_WHOLE_MAX || need !== 'well' ? [groupId] : [])),
+  )
 
 /** Folds the observations of the members of one cluster. */
 export class Crowds {
@@ -43,10 +54,20 @@ export class Crowds {
     const before = this.last.get(nodeId)
     this.last.delete(nodeId)
     if (words.length <= GROUPS_RECORDED_WHOLE_MAX) return observation
-    const isAsBefore = (word: GroupObservation, was: GroupObservation | undefined): boolean => word.groupId === was?.groupId && isAlike(was, word)
-    const crowd = before?.words.length === words.length && words.every((word, at) => isAsBefore(word, before.words[at])) ? before.crowd : crowdOf(words)
+    const isAsBefore = (word: GroupObservation, was: GroupObservation | undefined): boolean =>
+      word.groupId === was?.groupId && isAlike(was, word)
+    const crowd =
+      before?.words.length === words.length && words.every((word, at) => isAsBefore(word, before.words[at]))
+        ? before.crowd
+        : crowdOf(words)
     this.last.set(nodeId, { words, crowd })
-    return { ...observation, groups: words.filter(({ groupId, shard, placement }) => withFigures.has(groupId) || shard !== undefined || placement !== undefined), crowd }
+    return {
+      ...observation,
+      groups: words.filter(
+        ({ groupId, shard, placement }) => withFigures.has(groupId) || shard !== undefined || placement !== undefined,
+      ),
+      crowd,
+    }
   }
 }
 
@@ -56,7 +77,9 @@ export function unfolded({ crowd, ...observation }: Recorded): NodeObservation {
   const kept = new Map(observation.groups.map((word) => [keyOf(word.groupId), word]))
   const groups = Object.entries(crowd).flatMap(([outline, shelves]) => {
     const wordOf = wordsOfOutline(outline)
-    return Object.values(shelves).flatMap((shelf) => Object.entries(shelf).map(([key, fence]) => kept.get(key) ?? wordOf(key.slice(1), BigInt(fence))))
+    return Object.values(shelves).flatMap((shelf) =>
+      Object.entries(shelf).map(([key, fence]) => kept.get(key) ?? wordOf(key.slice(1), BigInt(fence))),
+    )
   })
   return { ...observation, groups }
 }

@@ -35,10 +35,30 @@ function useAll(seed: number): boolean {
   for (let i = 0; i < 300; i += 1) history.record(observed('n1', START + 200_000 + i * 500, { index: seed + i }))
   history.tick()
   const answers = [
-    history.moment('c1', START + 50_000), history.recording('c1', START, START + 400_000, 500), history.extent(null), history.events(ALL_EVENTS, null, 100),
-    history.exportEvents({ ...ALL_EVENTS, text: 'n1' }, 'csv'), history.series({ clusterId: 'c1', metrics: ['up', 'rtt-ms'], nodeIds: null, fromMs: START, toMs: START + 400_000, pointsMax: 1_000 }),
+    history.moment('c1', START + 50_000),
+    history.recording('c1', START, START + 400_000, 500),
+    history.extent(null),
+    history.events(ALL_EVENTS, null, 100),
+    history.exportEvents({ ...ALL_EVENTS, text: 'n1' }, 'csv'),
+    history.series({
+      clusterId: 'c1',
+      metrics: ['up', 'rtt-ms'],
+      nodeIds: null,
+      fromMs: START,
+      toMs: START + 400_000,
+      pointsMax: 1_000,
+    }),
   ]
-  const recorded = history.recordEvents([{ atMs: START, clusterId: 'c1', nodeId: null, kind: 'console-started', severity: 'info', sentence: { key: 'console.started', parameters: {} } }])
+  const recorded = history.recordEvents([
+    {
+      atMs: START,
+      clusterId: 'c1',
+      nodeId: null,
+      kind: 'console-started',
+      severity: 'info',
+      sentence: { key: 'console.started', parameters: {} },
+    },
+  ])
   history.alerts.at(null, START)
   history.documents('settings').put('theme', seed)
   history.setRetention(1)
@@ -58,8 +78,18 @@ function useAll(seed: number): boolean {
 describe('a damaged file', () => {
   test(`never throws, and leaves a history that works (${RUNS} random damages)`, () => {
     const history = place.open()
-    for (let i = 0; i < 900; i += 1) history.record(observed(`n${i % 3}`, START + i * 170, { index: i, rttMs: Math.sin(i) }))
-    history.recordEvents(Array.from({ length: 50 }, (_, i) => ({ atMs: START + i, clusterId: 'c1', nodeId: 'n1', kind: 'node-up', severity: 'info' as const, sentence: { key: 'event.node-up', parameters: { name: 'n1' } } })))
+    for (let i = 0; i < 900; i += 1)
+      history.record(observed(`n${i % 3}`, START + i * 170, { index: i, rttMs: Math.sin(i) }))
+    history.recordEvents(
+      Array.from({ length: 50 }, (_, i) => ({
+        atMs: START + i,
+        clusterId: 'c1',
+        nodeId: 'n1',
+        kind: 'node-up',
+        severity: 'info' as const,
+        sentence: { key: 'event.node-up', parameters: { name: 'n1' } },
+      })),
+    )
     history.documents('settings').put('theme', 'dark')
     history.close()
     const sound = readFileSync(place.file)
@@ -77,7 +107,9 @@ describe('a damaged file', () => {
 test('a damaged alert costs neither the others nor the file', () => {
   place.open().close()
   const sound = { id: 'b', phase: 'resolved', clusterId: 'c1', issueKey: 'b', firedAtMs: 1 }
-  new Database(place.file).exec(`INSERT INTO alert VALUES ('a', 'c1', 1, 2, '{'), ('b', 'c1', 1, 2, '${JSON.stringify(sound)}')`).close()
+  new Database(place.file)
+    .exec(`INSERT INTO alert VALUES ('a', 'c1', 1, 2, '{'), ('b', 'c1', 1, 2, '${JSON.stringify(sound)}')`)
+    .close()
   const history = place.open()
   expect([history.alerts.resolved(null, 0, 10), history.status().notices]).toEqual([[sound], []])
 })

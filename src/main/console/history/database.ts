@@ -17,18 +17,37 @@ export function troubleOf(error: unknown): DiskTrouble | null {
   if (!(error instanceof Error)) return null
   const code = 'code' in error && typeof error.code === 'string' ? error.code : ''
   if (code === 'SQLITE_FULL' || code === 'ENOSPC' || code === 'EDQUOT') return 'full'
-  if (code.startsWith('SQLITE_CORRUPT') || code === 'SQLITE_NOTADB' || code === 'SQLITE_FORMAT' || code === 'SQLITE_MISMATCH') return 'corrupt'
+  if (
+    code.startsWith('SQLITE_CORRUPT') ||
+    code === 'SQLITE_NOTADB' ||
+    code === 'SQLITE_FORMAT' ||
+    code === 'SQLITE_MISMATCH'
+  )
+    return 'corrupt'
   // A table or column that is gone from a file of ours has been damaged away. Malformed JSON is the damage of one row.
-  if (code === 'SQLITE_ERROR' && /no such (table|column|index)|malformed(?! JSON)|has no column/.test(error.message)) return 'corrupt'
-  if (/^(SQLITE_(IOERR|READONLY|CANTOPEN|BUSY|LOCKED|PERM|AUTH|PROTOCOL|NOLFS)|EACCES|EPERM|EROFS|ENOTDIR|ENOENT|EISDIR|EIO|EMFILE|ENFILE)/.test(code)) return 'unwritable'
+  if (code === 'SQLITE_ERROR' && /no such (table|column|index)|malformed(?! JSON)|has no column/.test(error.message))
+    return 'corrupt'
+  if (
+    /^(SQLITE_(IOERR|READONLY|CANTOPEN|BUSY|LOCKED|PERM|AUTH|PROTOCOL|NOLFS)|EACCES|EPERM|EROFS|ENOTDIR|ENOENT|EISDIR|EIO|EMFILE|ENFILE)/.test(
+      code,
+    )
+  )
+    return 'unwritable'
   return error instanceof TypeError && error.message.includes('directory does not exist') ? 'unwritable' : null
 }
 
-/** The package's prebuilt module needs Node-API 10 and ends the process on anything older, so it is not even loaded there. */
+/**
+ * The package's prebuilt module needs Node-API 10 and ends the process on anything older, so it is not even loaded
+ * there.
+ */
 export function canLoad(nativeBinding: string | null): Result<null, 'no-database'> {
   const version = Number(process.versions['napi'] ?? 0)
   if (nativeBinding === null && version < 10) {
-    return fail('no-database', `The database module needs Node-API 10; this runtime has ${version}.`, 'Give the path of a module built for this runtime.')
+    return fail(
+      'no-database',
+      `The database module needs Node-API 10; this runtime has ${version}.`,
+      'Give the path of a module built for this runtime.',
+    )
   }
   if (nativeBinding !== null && !existsSync(nativeBinding)) {
     return fail('no-database', `There is no database module at ${nativeBinding}.`, 'Run the set-up again.')
@@ -38,7 +57,11 @@ export function canLoad(nativeBinding: string | null): Result<null, 'no-database
     new Database(':memory:', options).close()
     return ok(null)
   } catch (error) {
-    return fail('no-database', `The database module cannot be loaded: ${error instanceof Error ? error.message : String(error)}`, 'Run the set-up again.')
+    return fail(
+      'no-database',
+      `The database module cannot be loaded: ${error instanceof Error ? error.message : String(error)}`,
+      'Run the set-up again.',
+    )
   }
 }
 
@@ -151,6 +174,10 @@ export function openDatabase(file: string, nativeBinding: string | null, nowMs: 
       return ok({ db: openChecked(file, nativeBinding), notice })
     }
   } catch (error) {
-    return fail(troubleOf(error) ?? 'unwritable', `The history file cannot be opened: ${error instanceof Error ? error.message : String(error)}`, 'Check the data folder: its permissions, and the space left.')
+    return fail(
+      troubleOf(error) ?? 'unwritable',
+      `The history file cannot be opened: ${error instanceof Error ? error.message : String(error)}`,
+      'Check the data folder: its permissions, and the space left.',
+    )
   }
 }

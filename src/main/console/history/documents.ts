@@ -24,7 +24,9 @@ export class DocumentMemory {
 
   /** What the file holds, unless memory has it newer. */
   load(db: Sqlite): void {
-    for (const { scope, key, value } of db.prepare<[], { scope: string; key: string; value: string }>('SELECT scope, key, value FROM document').all()) {
+    for (const { scope, key, value } of db
+      .prepare<[], { scope: string; key: string; value: string }>('SELECT scope, key, value FROM document')
+      .all()) {
       const known = this.scope(scope)
       if (!known.has(key)) known.set(key, value)
     }
@@ -32,7 +34,8 @@ export class DocumentMemory {
 
   /** Brings everything to a file that has just been begun. */
   saveAll(db: Sqlite): void {
-    for (const [scope, documents] of this.scopes) for (const [key, value] of documents) saveDocument(db, scope, key, value)
+    for (const [scope, documents] of this.scopes)
+      for (const [key, value] of documents) saveDocument(db, scope, key, value)
   }
 
   read(scope: string, key: string): unknown {

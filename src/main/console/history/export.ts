@@ -16,15 +16,30 @@ export function csvCell(text: string): string {
 }
 
 function csvRow({ atMs, clusterId, nodeId, kind, severity, sentence }: RecordedEvent, inWords: InWords): string {
-  return [new Date(atMs).toISOString(), clusterId ?? '', nodeId ?? '', kind, severity, inWords(sentence)].map(csvCell).join(',')
+  return [new Date(atMs).toISOString(), clusterId ?? '', nodeId ?? '', kind, severity, inWords(sentence)]
+    .map(csvCell)
+    .join(',')
 }
 
 function jsonRow({ atMs, clusterId, nodeId, kind, severity, sentence }: RecordedEvent, inWords: InWords): string {
-  return toPublicJson({ time: new Date(atMs).toISOString(), cluster: clusterId, node: nodeId, kind, severity, text: inWords(sentence), sentence })
+  return toPublicJson({
+    time: new Date(atMs).toISOString(),
+    cluster: clusterId,
+    node: nodeId,
+    kind,
+    severity,
+    text: inWords(sentence),
+    sentence,
+  })
 }
 
 /** As many rows as an answer can hold; `truncated` where that is not all. */
-export function exportEvents(events: readonly RecordedEvent[], more: boolean, format: 'csv' | 'ndjson', inWords: InWords): { text: string; rows: number; truncated: boolean } {
+export function exportEvents(
+  events: readonly RecordedEvent[],
+  more: boolean,
+  format: 'csv' | 'ndjson',
+  inWords: InWords,
+): { text: string; rows: number; truncated: boolean } {
   const newline = format === 'csv' ? '\r\n' : '\n'
   const lines = format === 'csv' ? [COLUMNS.join(',')] : []
   let characters = 0

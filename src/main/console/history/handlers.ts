@@ -14,7 +14,8 @@ export function historyHandlers(history: History | null): Handlers<typeof histor
       return series.ok ? ok({ series: series.value }) : series
     },
     'history.moment': ({ clusterId, atMs }) => history?.moment(clusterId, atMs) ?? none,
-    'history.recording': ({ clusterId, fromMs, toMs, changesMax, groupId }) => history?.recording(clusterId, fromMs, toMs, changesMax, groupId) ?? none,
+    'history.recording': ({ clusterId, fromMs, toMs, changesMax, groupId }) =>
+      history?.recording(clusterId, fromMs, toMs, changesMax, groupId) ?? none,
     'history.events': ({ filter, beforeId, limit }) => history?.events(filter, beforeId, limit) ?? none,
     'history.exportEvents': ({ filter, format }) => history?.exportEvents(filter, format) ?? none,
     'history.tail': ({ filter }, sink) => ok(history?.tail(filter, (event) => sink.push(event)) ?? (() => undefined)),

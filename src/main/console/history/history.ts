@@ -68,7 +68,10 @@ export class History {
     this.options = options
     const { file, now, log } = options
     this.keeper = new Keeper({
-      file, now, log, nativeBinding: options.nativeBinding ?? null,
+      file,
+      now,
+      log,
+      nativeBinding: options.nativeBinding ?? null,
       onChange: () => this.statusListeners.forEach((each) => each()),
       onNewFile: () => this.expected.clear(),
     })
@@ -80,7 +83,8 @@ export class History {
   readonly alerts: AlertHistory = {
     open: () => this.readOr([], (stores) => stores.alerts.open()),
     save: (alerts, atMs) => this.keeper.durably((stores) => alerts.forEach((alert) => stores.alerts.save(alert, atMs))),
-    resolved: (clusterId, sinceMs, limit) => this.readOr([], (stores) => stores.alerts.resolved(clusterId, sinceMs, limit)),
+    resolved: (clusterId, sinceMs, limit) =>
+      this.readOr([], (stores) => stores.alerts.resolved(clusterId, sinceMs, limit)),
     at: (clusterId, atMs) => this.readOr([], (stores) => stores.alerts.at(clusterId, atMs)),
   }
 
@@ -95,7 +99,8 @@ export class History {
     const { trouble, setAsideNotice } = this.keeper
     const notices = setAsideNotice === null ? [] : [setAsideNotice]
     if (trouble === 'full') notices.push({ key: 'notice.history.disk-full', parameters: {} })
-    else if (trouble !== null) notices.push({ key: 'notice.history.not-writable', parameters: { file: this.options.file } })
+    else if (trouble !== null)
+      notices.push({ key: 'notice.history.not-writable', parameters: { file: this.options.file } })
     return { recording: trouble === null, notices }
   }
 
@@ -110,14 +115,19 @@ export class History {
     this.keeper.together(work)
   }
 
-  /** Takes an observation, and the samples in it. Of a member with many groups, only the groups of `withFigures` are kept with their figures. */
+  /**
+   * Takes an observation, and the samples in it. Of a member with many groups, only the groups of `withFigures` are
+   * kept with their figures.
+   */
   record(observation: NodeObservation, withFigures: ReadonlySet<string> = new Set()): void {
     const crowds = this.crowds.get(observation.clusterId) ?? new Crowds()
     this.crowds.set(observation.clusterId, crowds)
     this.keeper.take(observation.clusterId, crowds.fold(observation, withFigures), samplesOf(observation))
   }
 
-  /** Ends the segments of a cluster here: `recordPast` may later fill the time between them and the next observation. */
+  /**
+   * Ends the segments of a cluster here: `recordPast` may later fill the time between them and the next observation.
+   */
   breakOff(clusterId: string): void {
     this.keeper.durably((stores) => stores.observations.breakOff(clusterId))
     this.keeper.flush()
@@ -126,7 +136,10 @@ export class History {
   /** Takes observations, oldest first, of a time after `breakOff` in which nothing was recorded. */
   recordPast(clusterId: string, observations: readonly NodeObservation[]): void {
     this.keeper.durably((stores) => stores.observations.insert(clusterId, observations))
-    this.recordSamples(clusterId, observations.flatMap((each) => samplesOf(each)))
+    this.recordSamples(
+      clusterId,
+      observations.flatMap((each) => samplesOf(each)),
+    )
   }
 
   /** Takes further samples: load, computed lag. */
@@ -160,7 +173,9 @@ export class History {
   }
 
   moment(clusterId: string, atMs: number): Result<ClusterMoment, 'unavailable'> {
-    return this.keeper.read((stores) => momentAt(stores.observations, clusterId, atMs, (word) => narrowed(word, undefined)))
+    return this.keeper.read((stores) =>
+      momentAt(stores.observations, clusterId, atMs, (word) => narrowed(word, undefined)),
+    )
   }
 
   /** With every group, which is too much for a message. */
@@ -168,15 +183,28 @@ export class History {
     return this.keeper.read((stores) => momentAt(stores.observations, clusterId, atMs, unfolded))
   }
 
-  recording(clusterId: string, fromMs: number, toMs: number, changesMax: number, groupId?: string): Result<Recording, 'unavailable'> {
+  recording(
+    clusterId: string,
+    fromMs: number,
+    toMs: number,
+    changesMax: number,
+    groupId?: string,
+  ): Result<Recording, 'unavailable'> {
     return this.keeper.read((stores) => recordingOf(stores.observations, clusterId, fromMs, toMs, changesMax, groupId))
   }
 
-  events(filter: EventFilter, beforeId: number | null, limit: number): Result<{ events: readonly RecordedEvent[]; more: boolean }, 'unavailable'> {
+  events(
+    filter: EventFilter,
+    beforeId: number | null,
+    limit: number,
+  ): Result<{ events: readonly RecordedEvent[]; more: boolean }, 'unavailable'> {
     return this.keeper.read((stores) => stores.events.list(filter, beforeId, limit))
   }
 
-  exportEvents(filter: EventFilter, format: 'csv' | 'ndjson'): Result<{ text: string; rows: number; truncated: boolean }, 'unavailable'> {
+  exportEvents(
+    filter: EventFilter,
+    format: 'csv' | 'ndjson',
+  ): Result<{ text: string; rows: number; truncated: boolean }, 'unavailable'> {
     return this.keeper.read((stores) => {
       const { events, more } = stores.events.list(filter, null, HISTORY_LIMITS.exportRowsMax)
       return exportEvents(events, more, format, this.inWords)
@@ -194,7 +222,8 @@ export class History {
 
   documents(scope: string): Documents {
     const memory = this.keeper.documents
-    const write = (key: string, value: string | null): boolean => this.keeper.durably((stores) => saveDocument(stores.db, scope, key, value))
+    const write = (key: string, value: string | null): boolean =>
+      this.keeper.durably((stores) => saveDocument(stores.db, scope, key, value))
     return {
       get: (key) => memory.read(scope, key),
       keys: () => memory.keys(scope),
@@ -232,10 +261,16 @@ export class History {
   /** Size of the file with its log; null while nothing is recorded. */
   bytes(): number | null {
     if (this.keeper.trouble !== null) return null
-    return ['', '-wal'].reduce((sum, suffix) => sum + (statSync(this.options.file + suffix, { throwIfNoEntry: false })?.size ?? 0), 0)
+    return ['', '-wal'].reduce(
+      (sum, suffix) => sum + (statSync(this.options.file + suffix, { throwIfNoEntry: false })?.size ?? 0),
+      0,
+    )
   }
 
-  /** Writes what is in memory, retries after trouble, drops what is old. Runs by itself: each second, or rarely while nothing happens. */
+  /**
+   * Writes what is in memory, retries after trouble, drops what is old. Runs by itself: each second, or rarely while
+   * nothing happens.
+   */
   tick(): void {
     this.keeper.flush()
     const nowMs = this.options.now()
@@ -263,8 +298,9 @@ export class History {
 }
 
 /**
- * Opens the history, or a new one in place of a file that cannot be used (see `status().notices`). Trouble of the disk is no
- * failure: the history then records nothing, says so, and tries again. It fails only where the database module cannot run.
+ * Opens the history, or a new one in place of a file that cannot be used (see `status().notices`). Trouble of the disk
+ * is no failure: the history then records nothing, says so, and tries again. It fails only where the database module
+ * cannot run.
  */
 export function openHistory(options: HistoryOptions): Result<History, 'no-database'> {
   const loaded = canLoad(options.nativeBinding ?? null)

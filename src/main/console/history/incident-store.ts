@@ -22,7 +22,9 @@ export class IncidentStore {
   list(query: IncidentQuery): unknown[] {
     return this.select(
       `(@clusterId IS NULL OR cluster_id = @clusterId) AND (until_ms IS NULL OR until_ms >= @fromMs) AND (@toMs IS NULL OR since_ms <= @toMs)
-       ORDER BY since_ms DESC LIMIT @limit`, query)
+       ORDER BY since_ms DESC LIMIT @limit`,
+      query,
+    )
   }
 
   get(id: string): unknown {
@@ -30,15 +32,24 @@ export class IncidentStore {
   }
 
   save(kept: KeptIncident): void {
-    this.db.prepare('INSERT OR REPLACE INTO incident (id, cluster_id, since_ms, until_ms, state) VALUES (?, ?, ?, ?, ?)')
+    this.db
+      .prepare('INSERT OR REPLACE INTO incident (id, cluster_id, since_ms, until_ms, state) VALUES (?, ?, ?, ?, ?)')
       .run(kept.id, kept.clusterId, kept.sinceMs, kept.untilMs, JSON.stringify(kept))
   }
 
   dropBefore(cutoffMs: number, rowsMax: number): boolean {
-    return this.db.prepare('DELETE FROM incident WHERE id IN (SELECT id FROM incident WHERE until_ms < ? LIMIT ?)').run(cutoffMs, rowsMax).changes === rowsMax
+    return (
+      this.db
+        .prepare('DELETE FROM incident WHERE id IN (SELECT id FROM incident WHERE until_ms < ? LIMIT ?)')
+        .run(cutoffMs, rowsMax).changes === rowsMax
+    )
   }
 
   private select(where: string, parameters: object): unknown[] {
-    return this.db.prepare(`SELECT json(state) FROM incident WHERE json_valid(state) AND ${where}`).pluck().all(parameters).map((text): unknown => JSON.parse(String(text)))
+    return this.db
+      .prepare(`SELECT json(state) FROM incident WHERE json_valid(state) AND ${where}`)
+      .pluck()
+      .all(parameters)
+      .map((text): unknown => JSON.parse(String(text)))
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Stands between the callers and the disk: opens the file, retries after trouble, sets a damaged file aside while running,
- * and keeps what must not be lost in memory until it can be written. Nothing here throws for what a disk does.
+ * Stands between the callers and the disk: opens the file, retries after trouble, sets a damaged file aside while
+ * running, and keeps what must not be lost in memory until it can be written. Nothing here throws for what a disk does.
  */
 import { fail, ok, type Result } from '../../../core/base'
 import type { NodeObservation } from '../../../core/observation'
@@ -90,7 +90,8 @@ export class Keeper {
 
   read<Value>(work: (stores: Stores) => Value): Result<Value, 'unavailable'> {
     if (!this.closed && this.stores === null && !this.isResting()) this.open()
-    if (this.closed || this.stores === null) return fail('unavailable', 'The history cannot be read now.', UNAVAILABLE_HINT)
+    if (this.closed || this.stores === null)
+      return fail('unavailable', 'The history cannot be read now.', UNAVAILABLE_HINT)
     try {
       return ok(work(this.stores))
     } catch (error) {
@@ -102,7 +103,12 @@ export class Keeper {
   /** Whether a flush is worth its writes now. */
   isDue(): boolean {
     const { file, now } = this.options
-    return this.hasNews || this.trouble !== null || Math.abs(now() - this.flushedAtMs) >= HISTORY_LIMITS.quietFlushEveryMs || fileIdentity(file) !== this.identity
+    return (
+      this.hasNews ||
+      this.trouble !== null ||
+      Math.abs(now() - this.flushedAtMs) >= HISTORY_LIMITS.quietFlushEveryMs ||
+      fileIdentity(file) !== this.identity
+    )
   }
 
   /** Brings everything in memory to the file, unless the disk has just refused. */
@@ -195,7 +201,8 @@ export class Keeper {
       this.stores = new Stores(db)
       this.documents.load(db)
       if (notice !== null) this.setAsideNotice = notice
-      for (const { clusterId, observation, samples } of this.waiting.splice(0)) this.take(clusterId, observation, samples)
+      for (const { clusterId, observation, samples } of this.waiting.splice(0))
+        this.take(clusterId, observation, samples)
       this.applyLimit()
       this.settle(null)
       if (notice !== null) this.options.onChange()
@@ -251,7 +258,10 @@ export class Keeper {
     }
     this.stores = null
     try {
-      this.setAsideNotice = { key: 'notice.history.set-aside-corrupt', parameters: { file: setAside(file, 'corrupt', now()) } }
+      this.setAsideNotice = {
+        key: 'notice.history.set-aside-corrupt',
+        parameters: { file: setAside(file, 'corrupt', now()) },
+      }
     } catch (renaming) {
       log.error(`history: it could not be set aside: ${textOf(renaming)}`)
       this.replacing = false

@@ -1,9 +1,22 @@
-/** Every observation, as changes: segments per member, each with a keyframe, and a head in memory with a table beside it. */
+/**
+ * Every observation, as changes: segments per member, each with a keyframe, and a head in memory with a table beside
+ * it.
+ */
 import { diff, fromJson, toJson, type Patch } from '../../../core/base'
 import type { ExpectedMember, NodeObservation } from '../../../core/observation'
 import type { Sqlite, Statement } from './database'
 import { HISTORY_LIMITS } from './limits'
-import { bodyOf, decodeHead, decodeSegment, encodeHead, encodeSegment, isTurn, Replay, type Body, type StoredRecord } from './observation-stream'
+import {
+  bodyOf,
+  decodeHead,
+  decodeSegment,
+  encodeHead,
+  encodeSegment,
+  isTurn,
+  Replay,
+  type Body,
+  type StoredRecord,
+} from './observation-stream'
 
 interface HeadRecord extends StoredRecord {
   /** Shares with the one before what did not change. */
@@ -44,7 +57,10 @@ export class ObservationStore {
   private readonly streams = new Map<string, Map<string, Stream>>()
   private nextId = 1
   /** Most recently used last. */
-  private readonly decoded = new Map<number, { readonly observations: readonly NodeObservation[]; readonly bytes: number }>()
+  private readonly decoded = new Map<
+    number,
+    { readonly observations: readonly NodeObservation[]; readonly bytes: number }
+  >()
 
   constructor(db: Sqlite) {
     this.db = db
@@ -73,7 +89,12 @@ export class ObservationStore {
     const patch: Patch | undefined = before === null ? [body] : diff(before, body)
     this.extend(stream, atMs, patch ?? null, textOf(patch))
     const [was, is] = [stream.head.at(-2)?.said, stream.head.at(-1)?.said]
-    return was === undefined || is === undefined || isTurn(was, is) || is.groups.some(({ log }, i) => log !== was.groups[i]?.log)
+    return (
+      was === undefined ||
+      is === undefined ||
+      isTurn(was, is) ||
+      is.groups.some(({ log }, i) => log !== was.groups[i]?.log)
+    )
   }
 
   breakOff(clusterId: string): void {
@@ -87,7 +108,10 @@ export class ObservationStore {
       if (!stream.stored) this.insertStream(stream)
       const own = observations.filter((each) => each.nodeId === nodeId)
       const bodies = own.map(bodyOf)
-      this.insertSegment(stream, own.map(({ atMs }, i) => ({ atMs, patch: textOf(diff(bodies[i - 1], bodies[i])) })))
+      this.insertSegment(
+        stream,
+        own.map(({ atMs }, i) => ({ atMs, patch: textOf(diff(bodies[i - 1], bodies[i])) })),
+      )
     }
   }
 
@@ -100,7 +124,10 @@ export class ObservationStore {
         done.push(() => (stream.stored = true))
       }
       const old = nowMs - (stream.head[0]?.atMs ?? nowMs) >= HISTORY_LIMITS.segmentAgeMsMax
-      const isLarge = stream.written < stream.head.length && stream.head.reduce((sum, { patch }, i) => (i === 0 ? 0 : sum + patch.length), 0) >= HISTORY_LIMITS.segmentCharactersMax
+      const isLarge =
+        stream.written < stream.head.length &&
+        stream.head.reduce((sum, { patch }, i) => (i === 0 ? 0 : sum + patch.length), 0) >=
+          HISTORY_LIMITS.segmentCharactersMax
       if (stream.head.length >= HISTORY_LIMITS.segmentRecords || old || isLarge || stream.isBrokenOff) {
         done.push(this.sealStream(stream))
         continue
@@ -117,7 +144,9 @@ export class ObservationStore {
   recordExpected(clusterId: string, atMs: number, expected: readonly ExpectedMember[]): void {
     const text = toJson(expected)
     if (this.expectedAt(clusterId, Number.MAX_SAFE_INTEGER) === text) return
-    this.db.prepare('INSERT OR REPLACE INTO expected (cluster_id, at_ms, data) VALUES (?, ?, ?)').run(clusterId, Math.round(atMs), text)
+    this.db
+      .prepare('INSERT OR REPLACE INTO expected (cluster_id, at_ms, data) VALUES (?, ?, ?)')
+      .run(clusterId, Math.round(atMs), text)
   }
 
   /** Segments that overlap the range, without their content. */
@@ -132,13 +161,18 @@ export class ObservationStore {
   /** The latest segments that begin at or before the time, newest first. */
   segmentsBefore(stream: Stream, atMs: number, rowsMax: number): SegmentRow[] {
     return this.db
-      .prepare<[number, number, number], SegmentRow>('SELECT id, stream_id, from_ms, to_ms FROM segment WHERE stream_id = ? AND from_ms <= ? ORDER BY from_ms DESC LIMIT ?')
+      .prepare<[number, number, number], SegmentRow>(
+        'SELECT id, stream_id, from_ms, to_ms FROM segment WHERE stream_id = ? AND from_ms <= ? ORDER BY from_ms DESC LIMIT ?',
+      )
       .all(stream.id, atMs, rowsMax)
   }
 
   readSegment(stream: Stream, id: number): readonly NodeObservation[] {
     const data = this.decoded.has(id) ? null : this.db.prepare('SELECT data FROM segment WHERE id = ?').pluck().get(id)
-    const segment = this.decoded.get(id) ?? { observations: decodeSegment(stream.clusterId, stream.nodeId, data), bytes: data instanceof Uint8Array ? data.length : 0 }
+    const segment = this.decoded.get(id) ?? {
+      observations: decodeSegment(stream.clusterId, stream.nodeId, data),
+      bytes: data instanceof Uint8Array ? data.length : 0,
+    }
     this.decoded.delete(id)
     this.decoded.set(id, segment)
     let bytes = [...this.decoded.values()].reduce((sum, each) => sum + each.bytes, 0)
@@ -155,7 +189,10 @@ export class ObservationStore {
   }
 
   expectedAt(clusterId: string, atMs: number): unknown {
-    return this.db.prepare('SELECT data FROM expected WHERE cluster_id = ? AND at_ms <= ? ORDER BY at_ms DESC LIMIT 1').pluck().get(clusterId, atMs)
+    return this.db
+      .prepare('SELECT data FROM expected WHERE cluster_id = ? AND at_ms <= ? ORDER BY at_ms DESC LIMIT 1')
+      .pluck()
+      .get(clusterId, atMs)
   }
 
   extent(clusterId: string | null): { fromMs: number | null; toMs: number | null } {
@@ -173,7 +210,9 @@ export class ObservationStore {
   }
 
   dropBefore(cutoffMs: number, rowsMax: number): boolean {
-    const drop = this.db.prepare('DELETE FROM segment WHERE id IN (SELECT id FROM segment WHERE stream_id = ? AND from_ms < ? AND to_ms < ? LIMIT ?)')
+    const drop = this.db.prepare(
+      'DELETE FROM segment WHERE id IN (SELECT id FROM segment WHERE stream_id = ? AND from_ms < ? AND to_ms < ? LIMIT ?)',
+    )
     let left = rowsMax
     for (const stream of [...this.streams.values()].flatMap((each) => [...each.values()])) {
       if (left > 0) left -= drop.run(stream.id, cutoffMs, cutoffMs, left).changes
@@ -183,7 +222,9 @@ export class ObservationStore {
 
   forget(clusterId: string): void {
     for (const table of ['segment', 'observation_head']) {
-      this.db.prepare(`DELETE FROM ${table} WHERE stream_id IN (SELECT id FROM stream WHERE cluster_id = ?)`).run(clusterId)
+      this.db
+        .prepare(`DELETE FROM ${table} WHERE stream_id IN (SELECT id FROM stream WHERE cluster_id = ?)`)
+        .run(clusterId)
     }
     this.streams.delete(clusterId)
     this.decoded.clear()
@@ -191,11 +232,15 @@ export class ObservationStore {
 
   private load(): void {
     const byId = new Map<number, Stream>()
-    for (const { id, cluster_id, node_id } of this.db.prepare<[], { id: number; cluster_id: string; node_id: string }>('SELECT * FROM stream').all()) {
+    for (const { id, cluster_id, node_id } of this.db
+      .prepare<[], { id: number; cluster_id: string; node_id: string }>('SELECT * FROM stream')
+      .all()) {
       byId.set(id, this.addStream(id, cluster_id, node_id, true))
       this.nextId = Math.max(this.nextId, id + 1)
     }
-    const rows = this.db.prepare<[], { stream_id: number; at_ms: number; data: Uint8Array }>('SELECT stream_id, at_ms, data FROM observation_head ORDER BY id')
+    const rows = this.db.prepare<[], { stream_id: number; at_ms: number; data: Uint8Array }>(
+      'SELECT stream_id, at_ms, data FROM observation_head ORDER BY id',
+    )
     const broken = new Set<number>()
     for (const { stream_id, at_ms, data } of rows.iterate()) {
       const stream = byId.get(stream_id)
@@ -233,7 +278,17 @@ export class ObservationStore {
   }
 
   private addStream(id: number, clusterId: string, nodeId: string, stored: boolean): Stream {
-    const stream: Stream = { id, clusterId, nodeId, head: [], written: 0, last: null, lastAtMs: Number.NEGATIVE_INFINITY, stored, isBrokenOff: false }
+    const stream: Stream = {
+      id,
+      clusterId,
+      nodeId,
+      head: [],
+      written: 0,
+      last: null,
+      lastAtMs: Number.NEGATIVE_INFINITY,
+      stored,
+      isBrokenOff: false,
+    }
     const cluster = this.streams.get(clusterId) ?? new Map<string, Stream>()
     cluster.set(nodeId, stream)
     this.streams.set(clusterId, cluster)
@@ -241,7 +296,9 @@ export class ObservationStore {
   }
 
   private insertStream(stream: Stream): void {
-    this.db.prepare('INSERT OR REPLACE INTO stream (id, cluster_id, node_id) VALUES (?, ?, ?)').run(stream.id, stream.clusterId, stream.nodeId)
+    this.db
+      .prepare('INSERT OR REPLACE INTO stream (id, cluster_id, node_id) VALUES (?, ?, ?)')
+      .run(stream.id, stream.clusterId, stream.nodeId)
   }
 
   private insertSegment(stream: Stream, records: readonly StoredRecord[]): void {
@@ -249,7 +306,9 @@ export class ObservationStore {
     // Not Math.min(...times): a head that waited for the disk can be long.
     const fromMs = times.reduce((least, time) => Math.min(least, time), times[0] ?? 0)
     const toMs = times.reduce((most, time) => Math.max(most, time), times[0] ?? 0)
-    this.db.prepare('INSERT INTO segment (stream_id, from_ms, to_ms, data) VALUES (?, ?, ?, ?)').run(stream.id, fromMs, toMs, encodeSegment(records))
+    this.db
+      .prepare('INSERT INTO segment (stream_id, from_ms, to_ms, data) VALUES (?, ?, ?, ?)')
+      .run(stream.id, fromMs, toMs, encodeSegment(records))
   }
 
   private sealStream(stream: Stream): () => void {

@@ -37,7 +37,8 @@ const SHORT_CHARACTERS_MAX = 512
 /** A row of the head: the records of one flush. The row has the time of the first record in a column. */
 export function encodeHead(records: readonly StoredRecord[]): Buffer {
   const [only] = records
-  if (records.length === 1 && only !== undefined && only.patch.length <= SHORT_CHARACTERS_MAX) return seal(Buffer.from(only.patch))
+  if (records.length === 1 && only !== undefined && only.patch.length <= SHORT_CHARACTERS_MAX)
+    return seal(Buffer.from(only.patch))
   return pack(records.map(({ atMs, patch }) => `${atMs} ${patch}`).join('\n'))
 }
 
@@ -45,18 +46,27 @@ export function encodeHead(records: readonly StoredRecord[]): Buffer {
 export function decodeHead(atMs: number, data: Uint8Array): readonly StoredRecord[] | null {
   const single = unseal(data)
   if (single !== null) return [{ atMs, patch: Buffer.from(single).toString() }]
-  return unpack(data)?.toString().split('\n').map((line) => ({ atMs: Number.parseInt(line), patch: line.slice(line.indexOf(' ') + 1) })) ?? null
+  return (
+    unpack(data)
+      ?.toString()
+      .split('\n')
+      .map((line) => ({ atMs: Number.parseInt(line), patch: line.slice(line.indexOf(' ') + 1) })) ?? null
+  )
 }
 
 const INTEGER = /^-?\d{1,40}$/
 
-/** What core/base `fromJson` does, in place and without a callback per value, which would take most of the time of a read. */
+/**
+ * What core/base `fromJson` does, in place and without a callback per value, which would take most of the time of a
+ * read.
+ */
 function revive(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   const holder = value as Record<string, unknown>
   const keys = Object.keys(holder)
   const [only] = keys
-  if (keys.length === 1 && only === '$bigint' && typeof holder[only] === 'string' && INTEGER.test(holder[only])) return BigInt(holder[only])
+  if (keys.length === 1 && only === '$bigint' && typeof holder[only] === 'string' && INTEGER.test(holder[only]))
+    return BigInt(holder[only])
   if (keys.length === 1 && only === '$bytes') return fromJson(JSON.stringify(value))
   for (const key of keys) {
     const inner = holder[key]
@@ -67,12 +77,23 @@ function revive(value: unknown): unknown {
 
 /** Enough of a check to trust the rest: what passed a checksum is what was written. */
 function isBody(value: unknown): value is Body {
-  return typeof value === 'object' && value !== null && 'reachability' in value && 'groups' in value && Array.isArray(value.groups)
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    'reachability' in value &&
+    'groups' in value &&
+    Array.isArray(value.groups)
+  )
 }
 
-/** Groups did not always state their rule. Until they did, those with views were Byzantine and all others went by majority. */
+/**
+ * Groups did not always state their rule. Until they did, those with views were Byzantine and all others went by
+ * majority.
+ */
 const statingRule = (group: GroupObservation): GroupObservation =>
-  group.rule === undefined && 'kind' in group.fence && group.fence.kind === 'view' ? { ...group, rule: 'byzantine' } : group
+  group.rule === undefined && 'kind' in group.fence && group.fence.kind === 'view'
+    ? { ...group, rule: 'byzantine' }
+    : group
 
 export class Replay {
   private readonly clusterId: string
@@ -89,7 +110,15 @@ export class Replay {
   next(atMs: number, patch: Patch | null): NodeObservation | null {
     const body: unknown = patch === null ? this.body : applyPatch(this.body, patch)
     this.body = isBody(body) ? body : null
-    return this.body === null ? null : { clusterId: this.clusterId, nodeId: this.nodeId, atMs, ...this.body, groups: this.body.groups.map(statingRule) }
+    return this.body === null
+      ? null
+      : {
+          clusterId: this.clusterId,
+          nodeId: this.nodeId,
+          atMs,
+          ...this.body,
+          groups: this.body.groups.map(statingRule),
+        }
   }
 }
 
@@ -112,16 +141,26 @@ export function decodeSegment(clusterId: string, nodeId: string, data: unknown):
   })
 }
 
-/** True where more than figures changed: what no thinned recording may leave out. Unchanged parts of a replay are identical. */
+/**
+ * True where more than figures changed: what no thinned recording may leave out. Unchanged parts of a replay are
+ * identical.
+ */
 export function isTurn(before: Recorded, after: Recorded): boolean {
   if (before.crowd !== after.crowd) return true
-  if (before.reachability !== after.reachability || before.alarms !== after.alarms || before.version !== after.version) return true
+  if (before.reachability !== after.reachability || before.alarms !== after.alarms || before.version !== after.version)
+    return true
   if (before.groups.length !== after.groups.length || before.links.length !== after.links.length) return true
   const groups = after.groups.some((group, i) => {
     const was = before.groups[i]
     if (was === undefined || was === group) return was === undefined
-    return was.role !== group.role || was.fence !== group.fence || was.leaderId !== group.leaderId || was.members !== group.members
-      || was.placement?.table !== group.placement?.table || was.shard?.preparedCount !== group.shard?.preparedCount
+    return (
+      was.role !== group.role ||
+      was.fence !== group.fence ||
+      was.leaderId !== group.leaderId ||
+      was.members !== group.members ||
+      was.placement?.table !== group.placement?.table ||
+      was.shard?.preparedCount !== group.shard?.preparedCount
+    )
   })
   return groups || after.links.some((link, i) => link.connected !== before.links[i]?.connected)
 }

@@ -15,15 +15,23 @@ afterEach(() => {
 
 test('a quiet cluster is written twice a minute, and a write or an election within a second', () => {
   const history = place.open({ now: Date.now, flushEveryMs: 1_000 })
-  const secondsWithWrites = (seconds: number, said: Said): number => Array.from({ length: seconds }).filter((_, i) => {
-    const before = history.bytes()
-    history.record(observed('n1', Date.now(), { ...said, rttMs: 1 + i }))
-    vi.advanceTimersByTime(1_000)
-    return history.bytes() !== before
-  }).length
-  expect([secondsWithWrites(1, {}), secondsWithWrites(65, {}), secondsWithWrites(1, { index: 11 }), secondsWithWrites(1, { index: 11, term: 2 })]).toEqual([1, 2, 1, 1])
+  const secondsWithWrites = (seconds: number, said: Said): number =>
+    Array.from({ length: seconds }).filter((_, i) => {
+      const before = history.bytes()
+      history.record(observed('n1', Date.now(), { ...said, rttMs: 1 + i }))
+      vi.advanceTimersByTime(1_000)
+      return history.bytes() !== before
+    }).length
+  expect([
+    secondsWithWrites(1, {}),
+    secondsWithWrites(65, {}),
+    secondsWithWrites(1, { index: 11 }),
+    secondsWithWrites(1, { index: 11, term: 2 }),
+  ]).toEqual([1, 2, 1, 1])
   // Another reader finds what a console finds after a crash.
-  expect(place.open().moment('c1', START + 63_000)).toMatchObject({ value: { observations: [{ atMs: START + 63_000, rttMs: 63 }] } })
+  expect(place.open().moment('c1', START + 63_000)).toMatchObject({
+    value: { observations: [{ atMs: START + 63_000, rttMs: 63 }] },
+  })
 })
 
 test('a row that an older version wrote is still read', () => {

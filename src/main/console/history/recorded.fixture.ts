@@ -11,7 +11,15 @@ import { openHistory } from './history'
 
 export const START = 1_700_000_000_000
 export const QUIET = { info: () => undefined, warn: () => undefined, error: () => undefined }
-export const ALL_EVENTS: EventFilter = { clusterId: null, nodeIds: [], kinds: [], severities: [], text: '', fromMs: null, toMs: null }
+export const ALL_EVENTS: EventFilter = {
+  clusterId: null,
+  nodeIds: [],
+  kinds: [],
+  severities: [],
+  text: '',
+  fromMs: null,
+  toMs: null,
+}
 
 export interface Scratch {
   readonly folder: string
@@ -27,7 +35,9 @@ export function scratch(): Scratch {
   const clock = { nowMs: START }
   const opened: History[] = []
   return {
-    folder, file, clock,
+    folder,
+    file,
+    clock,
     open: (options = {}) => {
       const result = openHistory({ file, now: () => clock.nowMs, log: QUIET, flushEveryMs: null, ...options })
       const history = present(result.ok ? result.value : null, 'the database module loads here')
@@ -49,16 +59,34 @@ export interface Said {
   readonly reachability?: NodeObservation['reachability']
 }
 
-export function observed(nodeId: string, atMs: number, { role = 'follower', term = 1, index = 10, rttMs = 1.25, reachability = 'ok' }: Said = {}): NodeObservation {
+export function observed(
+  nodeId: string,
+  atMs: number,
+  { role = 'follower', term = 1, index = 10, rttMs = 1.25, reachability = 'ok' }: Said = {},
+): NodeObservation {
   const at = { unit: 'entries' as const, lineage: 'c1', value: BigInt(index) }
   const group = {
-    groupId: 'main', role, fence: { kind: 'raft-term' as const, value: BigInt(term) }, leaderId: 'n1',
+    groupId: 'main',
+    role,
+    fence: { kind: 'raft-term' as const, value: BigInt(term) },
+    leaderId: 'n1',
     members: ['n1', 'n2', 'n3'].map((id) => ({ id, name: id, address: `${id}:1`, voter: true })),
-    log: { firstAvailable: at, last: at, persisted: at, committed: at, applied: at }, peers: [],
+    log: { firstAvailable: at, last: at, persisted: at, committed: at, applied: at },
+    peers: [],
   }
   return {
-    clusterId: 'c1', nodeId, name: nodeId, atMs, rttMs, source: { endpoint: `${nodeId}:1`, path: 'process' }, reachability,
-    groups: reachability === 'ok' ? [group] : [], links: [], alarms: [], version: '1.0',
-    storage: { usedBytes: 4_096n, inUseBytes: unknown('not-reported'), quotaBytes: unknown('not-supported') }, extras: { revision: 5n },
+    clusterId: 'c1',
+    nodeId,
+    name: nodeId,
+    atMs,
+    rttMs,
+    source: { endpoint: `${nodeId}:1`, path: 'process' },
+    reachability,
+    groups: reachability === 'ok' ? [group] : [],
+    links: [],
+    alarms: [],
+    version: '1.0',
+    storage: { usedBytes: 4_096n, inUseBytes: unknown('not-reported'), quotaBytes: unknown('not-supported') },
+    extras: { revision: 5n },
   }
 }

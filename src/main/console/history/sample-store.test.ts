@@ -24,7 +24,10 @@ function flush(store: SampleStore, nowMs: number): void {
 
 function fill(store: SampleStore, from: number, count: number): void {
   for (let i = from; i < from + count; i += 1) {
-    store.append('c1', ['up', 'rtt-ms'].map((metric) => ({ nodeId: 'n1', metric: metric as 'up', atMs: START + i * 1_000, value: i })))
+    store.append(
+      'c1',
+      ['up', 'rtt-ms'].map((metric) => ({ nodeId: 'n1', metric: metric as 'up', atMs: START + i * 1_000, value: i })),
+    )
   }
 }
 
@@ -45,14 +48,23 @@ test('a head that is sealed leaves nothing behind, and series share their times'
 test('a flush that is not committed is done again in full', () => {
   const store = new SampleStore(db)
   fill(store, 0, 600)
-  expect(() => db.transaction(() => {
-    store.flush(START)
-    throw new Error('no space')
-  })()).toThrow('no space')
+  expect(() =>
+    db.transaction(() => {
+      store.flush(START)
+      throw new Error('no space')
+    })(),
+  ).toThrow('no space')
   expect([rows('series'), rows('chunk')]).toEqual([0, 0])
   flush(store, START)
   expect([rows('series'), rows('chunk')]).toEqual([2, 2])
   const again = new SampleStore(db)
-  const query = { clusterId: 'c1', metrics: ['up'] as const, nodeIds: null, fromMs: START, toMs: START + 600_000, pointsMax: 4_000 }
+  const query = {
+    clusterId: 'c1',
+    metrics: ['up'] as const,
+    nodeIds: null,
+    fromMs: START,
+    toMs: START + 600_000,
+    pointsMax: 4_000,
+  }
   expect(again.query(query)[0]?.last).toEqual(Array.from({ length: 600 }, (_, i) => i))
 })

@@ -1,10 +1,19 @@
 /**
- * Samples: heads in memory with a write-ahead table beside them, sealed into compressed chunks per series. Series sampled
- * at the same times share one column of times.
+ * Samples: heads in memory with a write-ahead table beside them, sealed into compressed chunks per series. Series
+ * sampled at the same times share one column of times.
  */
 import type { Metric, SeriesPoints } from '../../../contract/history'
 import type { Sample } from '../../../core/observe'
-import { aggregateOf, Buckets, ChunkWriter, decodeTimes, decodeValues, encodeTimes, encodeValues, stepFor } from '../../../core/series'
+import {
+  aggregateOf,
+  Buckets,
+  ChunkWriter,
+  decodeTimes,
+  decodeValues,
+  encodeTimes,
+  encodeValues,
+  stepFor,
+} from '../../../core/series'
 import type { Sqlite, Statement } from './database'
 import { HISTORY_LIMITS } from './limits'
 import { pack, seal, unpack, unseal } from './sealed'
@@ -52,7 +61,8 @@ interface ChunkRow {
 /** A hole of more than this many sampling intervals is a gap. */
 const GAP_INTERVALS = 2.5
 
-const median = (values: readonly number[]): number => [...values].sort((left, right) => left - right)[Math.floor(values.length / 2)] ?? 0
+const median = (values: readonly number[]): number =>
+  [...values].sort((left, right) => left - right)[Math.floor(values.length / 2)] ?? 0
 
 export class SampleStore {
   private readonly db: Sqlite
@@ -64,7 +74,9 @@ export class SampleStore {
   constructor(db: Sqlite) {
     this.db = db
     this.insertHead = db.prepare('INSERT INTO sample_head (cluster_id, data) VALUES (?, ?)')
-    this.selectChunks = db.prepare('SELECT * FROM chunk WHERE series_id = ? AND to_ms >= ? AND from_ms <= ? ORDER BY to_ms')
+    this.selectChunks = db.prepare(
+      'SELECT * FROM chunk WHERE series_id = ? AND to_ms >= ? AND from_ms <= ? ORDER BY to_ms',
+    )
     this.load()
   }
 
@@ -80,7 +92,10 @@ export class SampleStore {
     }
   }
 
-  /** Writes what is pending, and seals heads that are full or old. Call inside a transaction; call `written` once it is committed. */
+  /**
+   * Writes what is pending, and seals heads that are full or old. Call inside a transaction; call `written` once it is
+   * committed.
+   */
   flush(nowMs: number): () => void {
     const done: (() => void)[] = []
     for (const [clusterId, cluster] of this.clusters) {
@@ -115,8 +130,19 @@ export class SampleStore {
       const { atMs, minimum, maximum, last } = buckets.finish()
       if (atMs.length === 0) continue
       const intervals = atMs.slice(1).map((at, i) => at - (atMs[i] ?? 0))
-      const key = { nodeId: series.nodeId, metric: series.metric, ...(series.peerId === '' ? {} : { peerId: series.peerId }) }
-      found.push({ key, atMs, minimum, maximum, last, stepMs: Math.max(stepMs, Math.ceil(median(intervals) * GAP_INTERVALS)) })
+      const key = {
+        nodeId: series.nodeId,
+        metric: series.metric,
+        ...(series.peerId === '' ? {} : { peerId: series.peerId }),
+      }
+      found.push({
+        key,
+        atMs,
+        minimum,
+        maximum,
+        last,
+        stepMs: Math.max(stepMs, Math.ceil(median(intervals) * GAP_INTERVALS)),
+      })
     }
     return found
   }
@@ -124,21 +150,34 @@ export class SampleStore {
   /** Deletes chunks that ended before the time; true when there may be more. */
   dropBefore(cutoffMs: number, rowsMax: number): boolean {
     // CROSS JOIN makes SQLite go through the series, and look up the old chunks of each in the index.
-    const drop = this.db.prepare('DELETE FROM chunk WHERE id IN (SELECT chunk.id FROM series CROSS JOIN chunk ON chunk.series_id = series.id AND to_ms < ? LIMIT ?)')
+    const drop = this.db.prepare(
+      'DELETE FROM chunk WHERE id IN (SELECT chunk.id FROM series CROSS JOIN chunk ON chunk.series_id = series.id AND to_ms < ? LIMIT ?)',
+    )
     let left = rowsMax - drop.run(cutoffMs, rowsMax).changes
-    if (left > 0) left -= this.db.prepare('DELETE FROM times WHERE id IN (SELECT id FROM times WHERE to_ms < ? LIMIT ?)').run(cutoffMs, left).changes
+    if (left > 0)
+      left -= this.db
+        .prepare('DELETE FROM times WHERE id IN (SELECT id FROM times WHERE to_ms < ? LIMIT ?)')
+        .run(cutoffMs, left).changes
     return left === 0
   }
 
   /** Deletes the chunks of a cluster; the caller deletes its other rows. */
   forget(clusterId: string): void {
-    this.db.prepare('DELETE FROM times WHERE id IN (SELECT times_id FROM chunk WHERE series_id IN (SELECT id FROM series WHERE cluster_id = ?))').run(clusterId)
+    this.db
+      .prepare(
+        'DELETE FROM times WHERE id IN (SELECT times_id FROM chunk WHERE series_id IN (SELECT id FROM series WHERE cluster_id = ?))',
+      )
+      .run(clusterId)
     this.db.prepare('DELETE FROM chunk WHERE series_id IN (SELECT id FROM series WHERE cluster_id = ?)').run(clusterId)
     this.clusters.delete(clusterId)
   }
 
   private load(): void {
-    const rows = this.db.prepare<[], { id: number; cluster_id: string; node_id: string; metric: Metric; peer_id: string }>('SELECT * FROM series').all()
+    const rows = this.db
+      .prepare<[], { id: number; cluster_id: string; node_id: string; metric: Metric; peer_id: string }>(
+        'SELECT * FROM series',
+      )
+      .all()
     for (const { id, cluster_id, node_id, metric, peer_id } of rows) {
       const cluster = this.clusterOf(cluster_id)
       const series: Series = { id, nodeId: node_id, metric, peerId: peer_id, head: new ChunkWriter(), stored: true }
@@ -146,7 +185,9 @@ export class SampleStore {
       cluster.byId.set(id, series)
       this.nextSeriesId = Math.max(this.nextSeriesId, id + 1)
     }
-    for (const { cluster_id, data } of this.db.prepare<[], { cluster_id: string; data: Uint8Array }>('SELECT cluster_id, data FROM sample_head ORDER BY id').iterate()) {
+    for (const { cluster_id, data } of this.db
+      .prepare<[], { cluster_id: string; data: Uint8Array }>('SELECT cluster_id, data FROM sample_head ORDER BY id')
+      .iterate()) {
       // Older versions did not compress these rows.
       const bytes = unseal(data) ?? unpack(data)
       if (bytes === null || bytes.length % 24 !== 0) continue
@@ -193,7 +234,9 @@ export class SampleStore {
   }
 
   private insertSeries(clusterId: string, { id, nodeId, metric, peerId }: Series): void {
-    this.db.prepare('INSERT OR REPLACE INTO series (id, cluster_id, node_id, metric, peer_id) VALUES (?, ?, ?, ?, ?)').run(id, clusterId, nodeId, metric, peerId)
+    this.db
+      .prepare('INSERT OR REPLACE INTO series (id, cluster_id, node_id, metric, peer_id) VALUES (?, ?, ?, ?, ?)')
+      .run(id, clusterId, nodeId, metric, peerId)
   }
 
   private isFull({ largestHead, headSamples, headSinceMs }: Cluster, nowMs: number): boolean {
@@ -218,7 +261,18 @@ export class SampleStore {
       const timesId = shared.get(name) ?? Number(insertTimes.run(toMs, seal(bytes)).lastInsertRowid)
       shared.set(name, timesId)
       const sum = aggregateOf(times, values)
-      insertChunk.run(series.id, fromMs, toMs, times.length, sum?.minimum ?? null, sum?.maximum ?? null, sum?.last ?? null, sum?.sum ?? null, timesId, seal(encodeValues(values)))
+      insertChunk.run(
+        series.id,
+        fromMs,
+        toMs,
+        times.length,
+        sum?.minimum ?? null,
+        sum?.maximum ?? null,
+        sum?.last ?? null,
+        sum?.sum ?? null,
+        timesId,
+        seal(encodeValues(values)),
+      )
       sealed.push(series)
     }
     this.db.prepare('DELETE FROM sample_head WHERE cluster_id = ?').run(clusterId)
@@ -228,18 +282,28 @@ export class SampleStore {
     }
   }
 
-  private readChunks(seriesId: number, fromMs: number, toMs: number, buckets: Buckets, times: Map<number, Float64Array | null>): void {
+  private readChunks(
+    seriesId: number,
+    fromMs: number,
+    toMs: number,
+    buckets: Buckets,
+    times: Map<number, Float64Array | null>,
+  ): void {
     for (const row of this.selectChunks.iterate(seriesId, fromMs, toMs) as Iterable<ChunkRow>) {
       const { minimum, maximum, last, sum, count } = row
       const whole = row.from_ms >= fromMs && row.to_ms <= toMs
       if (whole && minimum !== null && maximum !== null && last !== null) {
-        if (buckets.addAggregate({ fromMs: row.from_ms, toMs: row.to_ms, minimum, maximum, last, count, sum: sum ?? 0 })) continue
+        if (
+          buckets.addAggregate({ fromMs: row.from_ms, toMs: row.to_ms, minimum, maximum, last, count, sum: sum ?? 0 })
+        )
+          continue
       }
       const at = times.has(row.times_id) ? times.get(row.times_id) : this.readTimes(row.times_id)
       times.set(row.times_id, at ?? null)
       const bytes = unseal(row.data)
       const values = bytes === null ? null : decodeValues(bytes)
-      if (at !== null && at !== undefined && values !== null && at.length === values.length) addInRange(buckets, at, values, fromMs, toMs)
+      if (at !== null && at !== undefined && values !== null && at.length === values.length)
+        addInRange(buckets, at, values, fromMs, toMs)
     }
   }
 

@@ -25,7 +25,8 @@ const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 const SHORT = { bytesMax: 2_048, options: { level: 1, windowBits: 11, memLevel: 4, chunkSize: 1_024 } } as const
 
 /** Compresses quickly. zlib's own checksum guards the result. */
-export const pack = (bytes: Uint8Array | string): Buffer => zlib.deflateSync(bytes, bytes.length <= SHORT.bytesMax ? SHORT.options : { level: 1 })
+export const pack = (bytes: Uint8Array | string): Buffer =>
+  zlib.deflateSync(bytes, bytes.length <= SHORT.bytesMax ? SHORT.options : { level: 1 })
 
 /** null: not what was packed. */
 export function unpack(packed: Uint8Array): Buffer | null {

@@ -25,7 +25,10 @@ export class Stores {
     this.incidents = new IncidentStore(db)
   }
 
-  /** Brings samples and observations to the file. A crash of the machine may lose the last of it, a crash of the console does not. */
+  /**
+   * Brings samples and observations to the file. A crash of the machine may lose the last of it, a crash of the console
+   * does not.
+   */
   flush(nowMs: number): void {
     const committed = this.db.transaction(() => [this.samples.flush(nowMs), this.observations.flush(nowMs)])()
     for (const done of committed) done()
@@ -44,7 +47,11 @@ export class Stores {
   /** Drops a portion of what is older, and gives its space back; true when there is more to drop. */
   dropBefore(cutoffMs: number): boolean {
     const rows = HISTORY_LIMITS.deletedRowsMax
-    const more = this.db.transaction(() => [this.samples, this.observations, this.events, this.alerts, this.incidents].map((store) => store.dropBefore(cutoffMs, rows)))()
+    const more = this.db.transaction(() =>
+      [this.samples, this.observations, this.events, this.alerts, this.incidents].map((store) =>
+        store.dropBefore(cutoffMs, rows),
+      ),
+    )()
     this.db.pragma(`incremental_vacuum(${HISTORY_LIMITS.vacuumPagesMax})`)
     return more.includes(true)
   }

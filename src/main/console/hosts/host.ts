@@ -1,6 +1,6 @@
 /**
- * A machine that members of clusters run on. Clusters and nodes know a machine only by this interface, so that it may as well be far away: whatever
- * is asked of it may take long, may fail with a code, and never throws.
+ * A machine that members of clusters run on. Clusters and nodes know a machine only by this interface, so that it may
+ * as well be far away: whatever is asked of it may take long, may fail with a code, and never throws.
  */
 import type { Result } from '../../../core/base'
 import type { FromAgent, NodeStart, ToAgent } from '../../../contract/agent'
@@ -8,7 +8,8 @@ import { REJECTED_CODES, type RejectedCode, type RouteBreak } from '../../../con
 
 /** It was not reached, or it let nobody in. */
 export type OutOfReach = 'unreachable' | RejectedCode
-export const isOutOfReach = (code: string): code is OutOfReach => code === 'unreachable' || (REJECTED_CODES as readonly string[]).includes(code)
+export const isOutOfReach = (code: string): code is OutOfReach =>
+  code === 'unreachable' || (REJECTED_CODES as readonly string[]).includes(code)
 
 /** Why a host did not do what it was asked. */
 export type HostCode = 'port-in-use' | 'no-space' | 'start-failed' | OutOfReach
@@ -21,7 +22,10 @@ export interface Host {
   readonly address: string
   /** How its members are asked, as observations tell it. */
   readonly via: 'process' | 'ssh'
-  /** Agents go on after the console has ended, and `start` takes them up again. Otherwise they are stopped with the console. */
+  /**
+   * Agents go on after the console has ended, and `start` takes them up again. Otherwise they are stopped with the
+   * console.
+   */
   readonly keepsAgents: boolean
   /** Left out by the console's own machine. */
   readonly route?: Route
@@ -37,9 +41,15 @@ export interface Host {
   tryReach(address: string, port: number): Promise<Tried>
   /** Listens on a port, for other hosts to try, until it is called with false. */
   holdPort(port: number, isHeld: boolean): Promise<Result<null, HostCode>>
-  /** Starts an agent. People see `name` in a list of processes. `program`: the version to start, where a host has several; left out: its own. */
+  /**
+   * Starts an agent. People see `name` in a list of processes. `program`: the version to start, where a host has
+   * several; left out: its own.
+   */
   start(name: string, program?: string): Promise<Result<Agent, 'start-failed' | OutOfReach>>
-  /** Returns the agent that runs, and leaves it as it is; fails with the reason if none runs. Only hosts that keep agents have this. */
+  /**
+   * Returns the agent that runs, and leaves it as it is; fails with the reason if none runs. Only hosts that keep
+   * agents have this.
+   */
   find?(name: string): ReturnType<Host['start']>
   /** Stops every agent of a cluster or member, whichever console started it. Only hosts that keep agents have this. */
   stopAgents?(name: string): Promise<Result<null, HostCode>>
@@ -51,7 +61,10 @@ export interface Host {
 
 /** The way from the console to another host. */
 export interface Route {
-  /** When the present connection was made, by `performance.now()`; -Infinity before the first. What was asked before is never answered. */
+  /**
+   * When the present connection was made, by `performance.now()`; -Infinity before the first. What was asked before is
+   * never answered.
+   */
   readonly connectedAtMs: number
   /** Returns null if the host answers within `ms`. */
   findBreak(ms: number): Promise<RouteBreak | null>
@@ -69,13 +82,18 @@ export interface Tried {
 export interface Folder {
   /** Returns the path of the folder, or of a file in it, in the notation of its host. */
   path(file?: string): string
-  /** Returns the text of a file; null if the file is missing, cannot be read, or could be read by others than its owner. */
+  /**
+   * Returns the text of a file; null if the file is missing, cannot be read, or could be read by others than its owner.
+   */
   readPrivate(file: string): Promise<string | null>
-  /** Replaces a file, for its owner alone to read. The text is durable when this returns; a crash leaves the old file or the new one. */
+  /**
+   * Replaces a file, for its owner alone to read. The text is durable when this returns; a crash leaves the old file or
+   * the new one.
+   */
   write(file: string, text: string): Promise<Result<null, HostCode>>
   /**
-   * Returns the public half of the key pair in `file` (SPKI, base64). The pair is made if there is none that only its owner can read; the private half
-   * never leaves the host.
+   * Returns the public half of the key pair in `file` (SPKI, base64). The pair is made if there is none that only its
+   * owner can read; the private half never leaves the host.
    */
   makeKey(file: string, type: KeyType): Promise<Result<string, HostCode>>
   /** Closes a file to everybody but its owner, if possible, and returns how it was before. */

@@ -69,7 +69,11 @@ export class Hosts {
     if (known !== undefined) return known
     const { name, address, directory, config = null } = place
     const host = new RemoteHost({
-      name, address, directory, log: this.options.log, program: async () => (await this.readPrograms()).wanted.version,
+      name,
+      address,
+      directory,
+      log: this.options.log,
+      program: async () => (await this.readPrograms()).wanted.version,
       build: async () => (await this.readPrograms()).build,
       findBreak: (ms) => this.network(config).findBreak(name, ms),
       enter: async () => {
@@ -95,7 +99,9 @@ export class Hosts {
 
   /** Ends connections that no longer answer, and tries every host again. */
   async check(): Promise<void> {
-    const retry = (): void => { for (const each of this.others.values()) each.retry() }
+    const retry = (): void => {
+      for (const each of this.others.values()) each.retry()
+    }
     retry()
     await Promise.all([...this.networks.values()].map((each) => each.check()))
     retry()
@@ -109,7 +115,8 @@ export class Hosts {
 
   /** The connections that everything shares which goes to other machines. */
   network(config: string | null): Network {
-    const network = this.networks.get(config) ?? this.options.network(config, { acceptNew: false, allowCommands: false })
+    const network =
+      this.networks.get(config) ?? this.options.network(config, { acceptNew: false, allowCommands: false })
     this.networks.set(config, network)
     return network
   }
@@ -120,10 +127,16 @@ export class Hosts {
 
   private async enter(name: string, network: Network): Promise<Result<Entered, FindCode>> {
     const connection = await network.connect(name)
-    const tell = (text: string, share: number): void => this.options.tell(name, { ...stepOf('channel', ok(null), text), share })
-    const found = connection.ok ? await enterHost(connection.value, await this.readPrograms(), tell, this.options.nodeFile()) : connection
+    const tell = (text: string, share: number): void =>
+      this.options.tell(name, { ...stepOf('channel', ok(null), text), share })
+    const found = connection.ok
+      ? await enterHost(connection.value, await this.readPrograms(), tell, this.options.nodeFile())
+      : connection
     // What goes wrong on a host does not name it.
-    const entered = found.ok || !connection.ok ? found : { ...found, error: { ...found.error, message: `${name}: ${found.error.message}` } }
+    const entered =
+      found.ok || !connection.ok
+        ? found
+        : { ...found, error: { ...found.error, message: `${name}: ${found.error.message}` } }
     this.options.tell(name, stepOf('channel', entered, 'Quorate works there.'))
     return entered
   }

@@ -1,4 +1,13 @@
-export { isOutOfReach, type Agent, type AgentExit, type AgentSignal, type Folder, type Host, type HostCode, type Route } from './host'
+export {
+  isOutOfReach,
+  type Agent,
+  type AgentExit,
+  type AgentSignal,
+  type Folder,
+  type Host,
+  type HostCode,
+  type Route,
+} from './host'
 export { childProcesses } from './local/child-process'
 export { localFolder } from './local/folder'
 export { localHost, type ForkAgent, type ForkedProcess } from './local/local-host'

@@ -13,7 +13,9 @@ class FakeHost extends Duplex {
     this.mark = /printf '%s %s ' (\w+)/.exec(script)?.[1] ?? ''
   }
 
-  override _read(): void { /* The test pushes. */ }
+  override _read(): void {
+    /* The test pushes. */
+  }
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {
     this.asked.push(chunk.toString().trim())
     done()
@@ -27,10 +29,15 @@ class FakeHost extends Duplex {
 function readHost() {
   const hosts: FakeHost[] = []
   const state = { nowMs: 1_766_508_000_000, isAway: false, figures: 0 }
-  const connection = { transport: 'ssh2', run: async (script: string) => ok({ stream: hosts[hosts.push(new FakeHost(script)) - 1], complaints: () => '' }) } as unknown as Connection
+  const connection = {
+    transport: 'ssh2',
+    run: async (script: string) => ok({ stream: hosts[hosts.push(new FakeHost(script)) - 1], complaints: () => '' }),
+  } as unknown as Connection
   const reader = new HostReader({
-    connect: async () => (state.isAway ? fail('not-reached', 'It is away.') : ok(connection)), nowMs: () => state.nowMs,
-    onChange: () => undefined, onFigures: () => void (state.figures += 1),
+    connect: async () => (state.isAway ? fail('not-reached', 'It is away.') : ok(connection)),
+    nowMs: () => state.nowMs,
+    onChange: () => undefined,
+    onFigures: () => void (state.figures += 1),
   })
   return { hosts, state, reader }
 }

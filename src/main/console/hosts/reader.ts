@@ -82,7 +82,10 @@ export class HostReader {
     const { stream } = process.value
     if (this.closed) return void stream.destroy()
     const isRead = frameReader(mark, (frame) => this.heard(frame))
-    stream.setEncoding('utf8').on('data', (text: string) => void (isRead(text, this.options.nowMs()) || stream.destroy())).once('close', () => this.ended())
+    stream
+      .setEncoding('utf8')
+      .on('data', (text: string) => void (isRead(text, this.options.nowMs()) || stream.destroy()))
+      .once('close', () => this.ended())
     this.stream = stream
     this.transport = connection.value.transport
     this.options.onChange()

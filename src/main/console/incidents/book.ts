@@ -1,9 +1,9 @@
 /**
  * The incidents of one cluster. Time comes with each step, so a recording plays as it did live.
  *
- * Each sign goes to the incident that it belongs to, or opens a draft. A draft becomes an incident once one of its signs is sure; until then it gathers
- * what shows with it, so that the cause stands first although an effect may be noticed earlier. An incident ends when it has no sign left
- * that holds it open.
+ * Each sign goes to the incident that it belongs to, or opens a draft. A draft becomes an incident once one of its
+ * signs is sure; until then it gathers what shows with it, so that the cause stands first although an effect may be
+ * noticed earlier. An incident ends when it has no sign left that holds it open.
  */
 import type { IncidentPartKind } from '../../../contract/incidents'
 import type { LoadSample } from '../../../contract/load'
@@ -15,16 +15,38 @@ import { Failovers, lossOf, type Failover } from './failovers'
 import { INCIDENT_LIMITS as LIMITS } from './limits'
 import { outcomeOf, Reigns, writersIn } from './reigns'
 import { endOutage, endVacancy, noteBlindness, noteRefusal } from './outages'
-import { headOf, isCause, isWarning, PARTITION, rankOf, signsOf, startingIn, stopsWrites, unobservedIn, widened, type Scene, type Sign } from './signs'
+import {
+  headOf,
+  isCause,
+  isWarning,
+  PARTITION,
+  rankOf,
+  signsOf,
+  startingIn,
+  stopsWrites,
+  unobservedIn,
+  widened,
+  type Scene,
+  type Sign,
+} from './signs'
 
-const PART_OF: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = { 'node-down': 'member', 'node-up': 'member', 'leader-elected': 'election', 'link-down': 'link', 'link-up': 'link' }
+const PART_OF: Partial<Record<ClusterEvent['kind'], IncidentPartKind>> = {
+  'node-down': 'member',
+  'node-up': 'member',
+  'leader-elected': 'election',
+  'link-down': 'link',
+  'link-up': 'link',
+}
 
 const isStopped = ({ lab }: Scene): boolean => lab?.phase === 'stopped' || lab?.phase === 'stopping'
 
 /** Quorate itself starts, stops or changes something. */
-const isBeingChanged = ({ lab, derivation }: Scene): boolean => lab !== null && (
-  lab.phase !== 'running' || isUnderWay(lab.operation) || startingIn(lab).length > 0
-  || lab.faults.some(({ fault, sinceMs }) => fault.kind === 'stopped' && derivation.atMs - sinceMs < LIMITS.togetherMs))
+const isBeingChanged = ({ lab, derivation }: Scene): boolean =>
+  lab !== null &&
+  (lab.phase !== 'running' ||
+    isUnderWay(lab.operation) ||
+    startingIn(lab).length > 0 ||
+    lab.faults.some(({ fault, sinceMs }) => fault.kind === 'stopped' && derivation.atMs - sinceMs < LIMITS.togetherMs))
 
 export class Book {
   /** Oldest first: drafts, open incidents, and those that ended so lately that their cause may come again. */
@@ -55,11 +77,16 @@ export class Book {
     this.plannedAtMs = atMs
   }
 
-  /** Charges the newest disturbance with what the load has met, and each draft: any of them may turn out to be the cause. */
+  /**
+   * Charges the newest disturbance with what the load has met, and each draft: any of them may turn out to be the
+   * cause.
+   */
   counted({ waited, writesWaited, writesFailed, errors, unknownOutcomes }: LoadSample): void {
     const open = this.open().filter((each) => disturbs(each) || each.kept.head.family === 'disk')
     const newest = open.findLast(({ kept }) => !kept.isDraft)
-    for (const { kept: { cost } } of open.filter((each) => each === newest || each.kept.isDraft)) {
+    for (const {
+      kept: { cost },
+    } of open.filter((each) => each === newest || each.kept.isDraft)) {
       const sum = (cost.requests ??= { waited: 0, failed: 0, writesWaited: 0, writesFailed: 0 })
       sum.waited += waited
       sum.failed += errors + unknownOutcomes
@@ -73,11 +100,19 @@ export class Book {
     const previousMs = this.watchedUntil(atMs)
     const isPlanned = this.isPlanned(scene)
     this.holders = this.holders.flatMap(({ kept }) =>
-      (kept.untilMs === null || (atMs - kept.untilMs < LIMITS.flapMs && (!kept.isDraft || (kept.head.family === 'network' && !isPlanned))) ? [{ kept, signs: [] }] : []))
+      kept.untilMs === null ||
+      (atMs - kept.untilMs < LIMITS.flapMs && (!kept.isDraft || (kept.head.family === 'network' && !isPlanned)))
+        ? [{ kept, signs: [] }]
+        : [],
+    )
     if (isStopped(scene)) this.reigns.forget()
     else {
       // What follows from a planned change is expected. A member that fails meanwhile is not.
-      for (const sign of signsOf(scene)) this.place(isPlanned && sign.alert && ['effect', 'network'].includes(sign.family) ? { ...sign, isSure: false } : sign, scene)
+      for (const sign of signsOf(scene))
+        this.place(
+          isPlanned && sign.alert && ['effect', 'network'].includes(sign.family) ? { ...sign, isSure: false } : sign,
+          scene,
+        )
       this.followLeader(scene, isPlanned || scene.switchover === 'on-time')
       for (const event of scene.events) this.fold(event)
     }
@@ -125,7 +160,11 @@ export class Book {
   private isPlanned(scene: Scene): boolean {
     const { atMs, state } = scene.derivation
     if (isBeingChanged(scene)) this.plannedAtMs = atMs
-    else if (this.plannedAtMs !== null && Math.abs(atMs - this.plannedAtMs) > (state === 'quorate' ? LIMITS.plannedMinMs : LIMITS.plannedMaxMs)) this.plannedAtMs = null
+    else if (
+      this.plannedAtMs !== null &&
+      Math.abs(atMs - this.plannedAtMs) > (state === 'quorate' ? LIMITS.plannedMinMs : LIMITS.plannedMaxMs)
+    )
+      this.plannedAtMs = null
     return this.plannedAtMs !== null
   }
 
@@ -136,14 +175,17 @@ export class Book {
     const { alert, faultId, sinceMs, sentence } = sign
     signs.push(sign)
     kept.untilMs = null
-    if (note(kept.keys, sign.key) && sign.cause === kept.head.cause) kept.struckAtMs = Math.max(kept.struckAtMs, sinceMs)
+    if (note(kept.keys, sign.key) && sign.cause === kept.head.cause)
+      kept.struckAtMs = Math.max(kept.struckAtMs, sinceMs)
     if (faultId !== undefined && note(kept.faultIds, faultId)) addPart(kept, { atMs: sinceMs, kind: 'fault', sentence })
-    if (alert?.phase === 'firing' && note(kept.alertIds, alert.id)) addPart(kept, { atMs: alert.firedAtMs ?? sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
+    if (alert?.phase === 'firing' && note(kept.alertIds, alert.id))
+      addPart(kept, { atMs: alert.firedAtMs ?? sinceMs, kind: 'alert', sentence: alert.sentence, alertId: alert.id })
     if (!sign.isPresent || kept.head.family === 'planned') return holder
     // A member that was only out of sight has failed after all. What follows belongs to that failure.
     if (isBlind(kept.head) && sign.family === 'member') Object.assign(kept, { head: headOf(sign), struckAtMs: sinceMs })
     else if (rankOf(sign) < kept.head.rank) kept.head = headOf(sign)
-    else if (rankOf(sign) === kept.head.rank && (sign.cause === kept.head.cause || sign.family === 'member')) kept.head = widened(scene, kept.head, sign)
+    else if (rankOf(sign) === kept.head.rank && (sign.cause === kept.head.cause || sign.family === 'member'))
+      kept.head = widened(scene, kept.head, sign)
     return holder
   }
 
@@ -151,7 +193,15 @@ export class Book {
     if (!sign.isPresent || this.open().length >= LIMITS.openMax) return undefined
     // An alert that another incident has had is older than this disturbance.
     const sinceMs = Math.round(sign.alert ? atMs : sign.sinceMs)
-    const holder = { kept: draftOf(`${this.clusterId}-${sinceMs.toString(36)}-${++this.drafts}`, this.clusterId, sinceMs, headOf(sign)), signs: [] }
+    const holder = {
+      kept: draftOf(
+        `${this.clusterId}-${sinceMs.toString(36)}-${++this.drafts}`,
+        this.clusterId,
+        sinceMs,
+        headOf(sign),
+      ),
+      signs: [],
+    }
     this.holders.push(holder)
     return holder
   }
@@ -167,48 +217,83 @@ export class Book {
     const { kept } = holder
     for (const other of this.holders) other.kept.cost.leaderlessSinceMs = null
     // Of a fault of the Lab the very moment is known, unless the next leader was heard of first.
-    const isStruck = kept.outcome === null && kept.cost.leaderlessMs === 0 && !vacancy.isPartlySeen && kept.faultIds.length > 0 && isAbout(holder, [vacancy.from?.leaderId ?? '']) && vacancy.sinceMs - kept.struckAtMs <= LIMITS.aftermathMs
-    const sinceMs = isStruck && kept.struckAtMs < (vacancy.filled?.atMs ?? Infinity) ? Math.min(kept.struckAtMs, vacancy.sinceMs) : vacancy.missedSinceMs
+    const isStruck =
+      kept.outcome === null &&
+      kept.cost.leaderlessMs === 0 &&
+      !vacancy.isPartlySeen &&
+      kept.faultIds.length > 0 &&
+      isAbout(holder, [vacancy.from?.leaderId ?? '']) &&
+      vacancy.sinceMs - kept.struckAtMs <= LIMITS.aftermathMs
+    const sinceMs =
+      isStruck && kept.struckAtMs < (vacancy.filled?.atMs ?? Infinity)
+        ? Math.min(kept.struckAtMs, vacancy.sinceMs)
+        : vacancy.missedSinceMs
     if (scene.switchover === 'overdue') kept.isOverdue = true
     if (vacancy.filled === null) return void (kept.cost.leaderlessSinceMs = sinceMs)
     if (note(kept.keys, `${sign.key}:filled`)) {
       kept.cost.leaderlessSinceMs = sinceMs
       endVacancy(kept, vacancy.filled.atMs)
-      const [{ by }, afterMs] = [vacancy.filled, vacancy.isPartlySeen ? 0 : Math.round(vacancy.countedMs + vacancy.filled.atMs - sinceMs)]
+      const [{ by }, afterMs] = [
+        vacancy.filled,
+        vacancy.isPartlySeen ? 0 : Math.round(vacancy.countedMs + vacancy.filled.atMs - sinceMs),
+      ]
       // A member that returns may force an election that changes nothing.
-      if (kept.outcome === null || by.leaderId !== vacancy.from?.leaderId || afterMs >= LIMITS.needMs) addOutcome(kept, outcomeOf(scene, vacancy, by, afterMs))
+      if (kept.outcome === null || by.leaderId !== vacancy.from?.leaderId || afterMs >= LIMITS.needMs)
+        addOutcome(kept, outcomeOf(scene, vacancy, by, afterMs))
       if (by.leaderId !== vacancy.from?.leaderId) this.takeover = { kept, leaderId: by.leaderId, atMs }
     }
     // It is over, and stays only to wait for its cause.
-    holder.signs.splice(-1, 1, { ...sign, isPresent: false, isSure: sign.isSure || (!vacancy.isPlanned && kept.counts.election > 1) })
+    holder.signs.splice(-1, 1, {
+      ...sign,
+      isPresent: false,
+      isSure: sign.isSure || (!vacancy.isPlanned && kept.counts.election > 1),
+    })
     if (!kept.isDraft || vacancy.isPlanned || atMs - vacancy.sinceMs >= LIMITS.causeWaitMs) this.reigns.vacancy = null
   }
 
   /** A finding only ever grows. While two primaries take writes it is renewed each time that it doubles. */
   private noteLoss(failover: Failover, scene: Scene): void {
     const { groupId, from, toId, atMs } = failover
-    const isIt = (loss: NonNullable<Case['losses']>[number]): boolean => loss.atMs === atMs && loss.finding.groupId === groupId
-    const incidents = this.holders.filter(({ kept }) => !kept.isDraft && (kept.untilMs ?? Infinity) >= atMs - LIMITS.togetherMs)
-    const takeover = this.takeover?.leaderId === toId && this.takeover.atMs >= atMs - LIMITS.togetherMs ? this.takeover.kept : null
+    const isIt = (loss: NonNullable<Case['losses']>[number]): boolean =>
+      loss.atMs === atMs && loss.finding.groupId === groupId
+    const incidents = this.holders.filter(
+      ({ kept }) => !kept.isDraft && (kept.untilMs ?? Infinity) >= atMs - LIMITS.togetherMs,
+    )
+    const takeover =
+      this.takeover?.leaderId === toId && this.takeover.atMs >= atMs - LIMITS.togetherMs ? this.takeover.kept : null
     // Of several groups no vacancy is followed: the failover belongs to the failure of the former primary.
-    const isOfFormer = (each: Holder): boolean => writersIn(scene.derivation) > 1 && each.kept.sinceMs <= atMs + LIMITS.causeWaitMs
-      && ['member', 'network'].includes(each.kept.head.family) && isAbout(each, [from?.nodeId ?? ''])
-    const isSplit = (each: Holder): boolean => each.kept.head.cause === 'two-primaries' && isAbout(each, [from?.nodeId ?? ''])
+    const isOfFormer = (each: Holder): boolean =>
+      writersIn(scene.derivation) > 1 &&
+      each.kept.sinceMs <= atMs + LIMITS.causeWaitMs &&
+      ['member', 'network'].includes(each.kept.head.family) &&
+      isAbout(each, [from?.nodeId ?? ''])
+    const isSplit = (each: Holder): boolean =>
+      each.kept.head.cause === 'two-primaries' && isAbout(each, [from?.nodeId ?? ''])
     const isLatest = this.failovers.recent.findLast((each) => each.groupId === groupId) === failover
-    const { kept } = incidents.findLast((each) => each.kept.losses?.some(isIt) === true || (isLatest && (each.kept === takeover || isOfFormer(each) || isSplit(each)))) ?? {}
+    const { kept } =
+      incidents.findLast(
+        (each) =>
+          each.kept.losses?.some(isIt) === true ||
+          (isLatest && (each.kept === takeover || isOfFormer(each) || isSplit(each))),
+      ) ?? {}
     const loss = kept && lossOf(scene, failover)
     if (!kept || !loss) return
     const known = kept.losses?.find(isIt)
     if (known === undefined) kept.losses = [...(kept.losses ?? []), { atMs, ...loss }].slice(0, LIMITS.lossesMax)
-    else if ((loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1) * (from?.failedAtMs === null ? 2 : 1)) Object.assign(known, loss)
+    else if ((loss.finding.atLeast ?? -1) > (known.finding.atLeast ?? -1) * (from?.failedAtMs === null ? 2 : 1))
+      Object.assign(known, loss)
   }
 
   private fold({ kind, atMs, nodeId, sentence }: ClusterEvent): void {
     const part = PART_OF[kind]
     if (part === undefined) return
     const open = this.open().filter(disturbs)
-    const holder = part === 'member' ? open.findLast((each) => isAbout(each, [nodeId ?? '']))
-      : open.find(({ signs }) => part === 'election' && signs.some(({ cause }) => cause === 'stepped-down')) ?? open.findLast(({ kept }) => !kept.isDraft) ?? open.at(-1)
+    const holder =
+      part === 'member'
+        ? open.findLast((each) => isAbout(each, [nodeId ?? '']))
+        : (open.find(({ signs }) => part === 'election' && signs.some(({ cause }) => cause === 'stepped-down')) ??
+          open.findLast(({ kept }) => !kept.isDraft) ??
+          open.at(-1))
     if (holder !== undefined) addPart(holder.kept, { atMs, kind: part, sentence })
   }
 
@@ -217,13 +302,28 @@ export class Book {
     const { kept, signs } = holder
     const { atMs } = scene.derivation
     const isSettled = atMs >= this.settledAtMs
-    const isStruck = signs.some((sign) => sign.isPresent && sign.family === kept.head.family && isCause(sign) && (kept.faultIds.length === 0 || sign.faultId !== undefined))
-    if (isStruck && isSettled && previousMs !== null && kept.causeAtMs < previousMs && kept.sinceMs < kept.causeAtMs && (kept.wellSinceMs !== null || kept.faultIds.length > 0)) {
+    const isStruck = signs.some(
+      (sign) =>
+        sign.isPresent &&
+        sign.family === kept.head.family &&
+        isCause(sign) &&
+        (kept.faultIds.length === 0 || sign.faultId !== undefined),
+    )
+    if (
+      isStruck &&
+      isSettled &&
+      previousMs !== null &&
+      kept.causeAtMs < previousMs &&
+      kept.sinceMs < kept.causeAtMs &&
+      (kept.wellSinceMs !== null || kept.faultIds.length > 0)
+    ) {
       kept.times += 1
       kept.pauseMs = Math.max(kept.pauseMs, atMs - kept.causeAtMs)
     }
     if (isStruck) kept.causeAtMs = Math.max(atMs, kept.sinceMs + 1)
-    if (kept.isDraft && kept.head.family !== 'planned') kept.isDraft = kept.times < LIMITS.flapsSure && !signs.some((sign) => sign.isSure && (sign.isPresent || !sign.alert))
+    if (kept.isDraft && kept.head.family !== 'planned')
+      kept.isDraft =
+        kept.times < LIMITS.flapsSure && !signs.some((sign) => sign.isSure && (sign.isPresent || !sign.alert))
     if (waitsWithoutElection(scene)) kept.cost.hasNoElections = true
     if (scene.derivation.rule === 'primary') kept.cost.hasPrimary = true
     keepTrue(holder)
@@ -248,7 +348,11 @@ export class Book {
   /** Of several disturbances the newest is the one that took the cluster to the edge, or over it. */
   private judgeNeed({ derivation: { atMs, need, margin, state } }: Scene): void {
     const open = this.open().filter(({ kept }) => !kept.isDraft)
-    for (const { kept, signs } of open) kept.needsYou ||= signs.some((sign) => stopsWrites(sign) || (sign.isPresent && sign.alert?.phase === 'firing' && sign.alert.severity === 'critical'))
+    for (const { kept, signs } of open)
+      kept.needsYou ||= signs.some(
+        (sign) =>
+          stopsWrites(sign) || (sign.isPresent && sign.alert?.phase === 'firing' && sign.alert.severity === 'critical'),
+      )
     const isAtEdge = margin.canLose === 0
     const isOutOfSight = state === 'unknown' && this.open().some(({ signs }) => signs.some(isBlind))
     if (need !== 'needs-you' || isOutOfSight || (margin.canLose ?? 0) > 0) this.needy = null
@@ -261,21 +365,25 @@ export class Book {
 }
 
 /**
- * A warning that outlasts an outage or its cause becomes an incident of its own. Only where writes never stopped do the warnings about the failed
- * member stay with its failure.
+ * A warning that outlasts an outage or its cause becomes an incident of its own. Only where writes never stopped do the
+ * warnings about the failed member stay with its failure.
  */
 function holdsOpen({ head, isDraft, outcome, refusal, cost }: Case, sign: Sign): boolean {
   if (isDraft || !isWarning(sign)) return true
   if (outcome !== null || refusal !== undefined || cost.leaderlessMs > 0) return false
-  return isCause(head) ? sign.nodeIds.some((id) => head.nodeIds.includes(id)) : head.cause !== 'quorum-lost' && head.cause !== 'no-leader'
+  return isCause(head)
+    ? sign.nodeIds.some((id) => head.nodeIds.includes(id))
+    : head.cause !== 'quorum-lost' && head.cause !== 'no-leader'
 }
 
 /** Nobody is ever elected in the cluster, or its writes have stopped under a primary that stays. */
 const waitsWithoutElection = ({ moment, derivation }: Scene): boolean =>
-  (derivation.configuration ?? derivation.store) !== undefined || moment.observations.some(({ groups }) => groups[0]?.rule === 'last-view')
-  || (derivation.state === 'no-quorum' && leaderOf(derivation) !== null)
+  (derivation.configuration ?? derivation.store) !== undefined ||
+  moment.observations.some(({ groups }) => groups[0]?.rule === 'last-view') ||
+  (derivation.state === 'no-quorum' && leaderOf(derivation) !== null)
 
-const outageIn = (signs: readonly Sign[]): Sign | undefined => signs.find(({ alert, isPresent }) => isPresent && (alert?.code === 'quorum-lost' || alert?.code === 'no-leader'))
+const outageIn = (signs: readonly Sign[]): Sign | undefined =>
+  signs.find(({ alert, isPresent }) => isPresent && (alert?.code === 'quorum-lost' || alert?.code === 'no-leader'))
 
 /** `Reigns` follows one group. Of several, the alert tells in which writes have stopped. */
 function noteStoppedGroups({ kept, signs }: Holder, { derivation }: Scene): void {
@@ -294,18 +402,32 @@ function isHidden({ head, faultIds }: Case, scene: Scene): boolean {
   const members = topology.nodes.filter(({ id }) => head.nodeIds.includes(id))
   if (state === 'unknown' || members.some(({ id, stale }) => stale || unobservedIn(scene).includes(id))) return true
   if (faultIds.length > 0 || !['network', 'disk', 'clock'].includes(head.family)) return false
-  return members.some(({ reachability }) => reachability !== 'ok') || (head.family === 'network' && issues.some(({ key }) => key.startsWith(PARTITION)))
+  return (
+    members.some(({ reachability }) => reachability !== 'ok') ||
+    (head.family === 'network' && issues.some(({ key }) => key.startsWith(PARTITION)))
+  )
 }
 
-/** A card that is open for long speaks of what is wrong now: the certificate that is left, the proof that outlasts a lie. */
+/**
+ * A card that is open for long speaks of what is wrong now: the certificate that is left, the proof that outlasts a
+ * lie.
+ */
 function keepTrue({ kept, signs }: Holder): void {
   const { head } = kept
   const present = signs.filter(({ isPresent, isSure, family }) => isPresent && isSure && family === head.family)
-  const worst = present.find(({ alert, faultId }) => faultId !== undefined || alert?.severity === 'critical') ?? present[0]
+  const worst =
+    present.find(({ alert, faultId }) => faultId !== undefined || alert?.severity === 'critical') ?? present[0]
   if (worst === undefined) return
   if (head.family === 'lie') head.advice = worst.advice
   // Whether a member of such a cluster may simply be started again depends on who is primary by now.
-  if (kept.cost.hasPrimary && head.family === 'member' && head.advice !== 'advice.check-shared' && kept.faultIds.length === 0) head.advice = (outageIn(signs) ?? worst).advice
-  const isSame = worst.sentence.key === head.sentence.key && worst.sentence.parameters['name'] === head.sentence.parameters['name']
+  if (
+    kept.cost.hasPrimary &&
+    head.family === 'member' &&
+    head.advice !== 'advice.check-shared' &&
+    kept.faultIds.length === 0
+  )
+    head.advice = (outageIn(signs) ?? worst).advice
+  const isSame =
+    worst.sentence.key === head.sentence.key && worst.sentence.parameters['name'] === head.sentence.parameters['name']
   if (SHARED.includes(head.family) && worst.cause === head.cause && !isSame) head.sentence = worst.sentence
 }

@@ -10,7 +10,10 @@ const COARSE_MS = { below: 120_000, fine: 10_000, coarse: 60_000 } as const
 function requestsInWords({ requests }: Case['cost']): Sentence | null {
   if (requests === null) return null
   const { writesWaited: count, writesFailed: failed } = requests
-  return words(failed > 0 ? 'incident.cost.failed' : count > 0 ? 'incident.cost.waited' : 'incident.cost.none', { count, failed })
+  return words(failed > 0 ? 'incident.cost.failed' : count > 0 ? 'incident.cost.waited' : 'incident.cost.none', {
+    count,
+    failed,
+  })
 }
 
 function refusalInWords({ refusal, head }: OwnCase): (Sentence | null)[] {
@@ -24,7 +27,11 @@ function blindnessInWords({ blindness, wellSinceMs }: OwnCase): Sentence | null 
   if (blindness === undefined) return null
   const stepMs = wellSinceMs !== null ? 1 : blindness.forMs < COARSE_MS.below ? COARSE_MS.fine : COARSE_MS.coarse
   const forMs = blindness.forMs - (blindness.forMs % stepMs)
-  return forMs === 0 ? null : blindness.isWhole ? words('incident.not-observed', { forMs }) : words('incident.not-observed.members', { ...blindness.members, forMs })
+  return forMs === 0
+    ? null
+    : blindness.isWhole
+      ? words('incident.not-observed', { forMs })
+      : words('incident.not-observed.members', { ...blindness.members, forMs })
 }
 
 /** What became of writes, in the order in which it happened. */
@@ -32,29 +39,51 @@ function writesInWords(kept: OwnCase): (Sentence | null)[] {
   const { cost, outcome, laterOutcomes = [], losses = [] } = kept
   const isLeaderless = cost.leaderlessSinceMs !== null
   return [
-    (!isLeaderless || outcome !== null) && cost.leaderlessMs >= INCIDENT_LIMITS.needMs ? words('incident.outage') : null,
-    outcome, ...laterOutcomes,
-    isLeaderless ? words(cost.hasNoElections ? 'incident.waiting' : cost.hasPrimary ? 'incident.leaderless.primary' : 'incident.leaderless') : null,
-    ...refusalInWords(kept), ...losses.map(({ sentence }) => sentence),
+    (!isLeaderless || outcome !== null) && cost.leaderlessMs >= INCIDENT_LIMITS.needMs
+      ? words('incident.outage')
+      : null,
+    outcome,
+    ...laterOutcomes,
+    isLeaderless
+      ? words(
+          cost.hasNoElections
+            ? 'incident.waiting'
+            : cost.hasPrimary
+              ? 'incident.leaderless.primary'
+              : 'incident.leaderless',
+        )
+      : null,
+    ...refusalInWords(kept),
+    ...losses.map(({ sentence }) => sentence),
   ]
 }
 
 function costOf({ cost, refusal }: OwnCase): IncidentCost {
   const copy = { ...cost, requests: cost.requests && { ...cost.requests } }
   if (refusal?.isWhole !== true) return copy
-  return { ...copy, hasNoElections: true, leaderlessMs: cost.leaderlessMs + refusal.forMs, leaderlessSinceMs: cost.leaderlessSinceMs ?? refusal.sinceMs }
+  return {
+    ...copy,
+    hasNoElections: true,
+    leaderlessMs: cost.leaderlessMs + refusal.forMs,
+    leaderlessSinceMs: cost.leaderlessSinceMs ?? refusal.sinceMs,
+  }
 }
 
-const lostWritesOf = ({ losses }: OwnCase): Pick<Incident, 'lostWrites'> => (losses === undefined ? {} : { lostWrites: losses.map(({ finding }) => finding) })
+const lostWritesOf = ({ losses }: OwnCase): Pick<Incident, 'lostWrites'> =>
+  losses === undefined ? {} : { lostWrites: losses.map(({ finding }) => finding) }
 
 const byCluster = ({ dependents = [] }: Case) =>
-  [...new Set(dependents.map(({ kept }) => kept.clusterId))].map((id) => [id, dependents.filter(({ kept }) => kept.clusterId === id)] as const)
+  [...new Set(dependents.map(({ kept }) => kept.clusterId))].map(
+    (id) => [id, dependents.filter(({ kept }) => kept.clusterId === id)] as const,
+  )
 
 function dependentsInWords(owner: Case): Sentence[] {
   return byCluster(owner).flatMap(([, all]) => {
     const names = { cluster: all[0]?.name ?? '', store: all[0]?.storeName ?? '' }
     const [first, ...rest] = all.flatMap(({ kept }) => writesInWords(kept)).filter((each) => each !== null)
-    return first === undefined ? [words('incident.dependent', names)] : [words('incident.dependent.struck', { ...first.parameters, ...names, firstKey: first.key }), ...rest]
+    return first === undefined
+      ? [words('incident.dependent', names)]
+      : [words('incident.dependent.struck', { ...first.parameters, ...names, firstKey: first.key }), ...rest]
   })
 }
 
@@ -63,12 +92,19 @@ function dependentsOf(owner: Case): Pick<Incident, 'dependents'> {
     const costs = all.map(({ kept }) => costOf(kept))
     const leaderlessSinceMs = costs.find((each) => each.leaderlessSinceMs !== null)?.leaderlessSinceMs ?? null
     const lostWrites = all.flatMap(({ kept }) => lostWritesOf(kept).lostWrites ?? [])
-    return { clusterId, leaderlessMs: costs.reduce((sum, each) => sum + each.leaderlessMs, 0), leaderlessSinceMs, ...(lostWrites.length > 0 && { lostWrites }) }
+    return {
+      clusterId,
+      leaderlessMs: costs.reduce((sum, each) => sum + each.leaderlessMs, 0),
+      leaderlessSinceMs,
+      ...(lostWrites.length > 0 && { lostWrites }),
+    }
   })
   return entries.length === 0 ? {} : { dependents: entries }
 }
 
-/** A case changes in place, so the card gets copies of what may change. It lasts as long as any of its dependents does. */
+/**
+ * A case changes in place, so the card gets copies of what may change. It lasts as long as any of its dependents does.
+ */
 export function cardOf(kept: Case): Incident {
   const { id, clusterId, head, faultIds, cost, times, unseenMs, partOf } = kept
   const others = kept.dependents?.map((each) => each.kept) ?? []
@@ -77,20 +113,40 @@ export function cardOf(kept: Case): Incident {
     head.sentence,
     times > 1 ? words(head.family === 'network' ? 'incident.flaps' : 'incident.repeats', { count: times }) : null,
     kept.isOverdue ? words('incident.switchover-overdue') : null,
-    ...writesInWords(kept), requestsInWords(cost), blindnessInWords(kept), ...dependentsInWords(kept),
+    ...writesInWords(kept),
+    requestsInWords(cost),
+    blindnessInWords(kept),
+    ...dependentsInWords(kept),
     unseenMs > 0 ? words('incident.unseen', { forMs: unseenMs }) : null,
     kept.isCutShort && kept.untilMs !== null ? words('incident.cut-short') : null,
     kept.isDetached ? words('incident.detached') : null,
   ]
   const untilMs = Math.max(...all.map((each) => each.untilMs ?? Infinity))
-  const parts = [...kept.parts, ...others.flatMap((each) => each.parts.map((part) => ({ ...part, clusterId: each.clusterId })))]
+  const parts = [
+    ...kept.parts,
+    ...others.flatMap((each) => each.parts.map((part) => ({ ...part, clusterId: each.clusterId }))),
+  ]
   return {
-    id, clusterId, sinceMs: Math.min(...all.map(({ sinceMs }) => sinceMs)), untilMs: untilMs === Infinity ? null : untilMs,
-    need: all.some(({ needsYou }) => needsYou) ? 'needs-you' : 'watch', cause: head.cause, nodeIds: [...head.nodeIds], faultIds: [...faultIds],
-    alertIds: all.flatMap(({ alertIds }) => alertIds), what: what.filter((each) => each !== null), likelyCause: head.likelyCause,
+    id,
+    clusterId,
+    sinceMs: Math.min(...all.map(({ sinceMs }) => sinceMs)),
+    untilMs: untilMs === Infinity ? null : untilMs,
+    need: all.some(({ needsYou }) => needsYou) ? 'needs-you' : 'watch',
+    cause: head.cause,
+    nodeIds: [...head.nodeIds],
+    faultIds: [...faultIds],
+    alertIds: all.flatMap(({ alertIds }) => alertIds),
+    what: what.filter((each) => each !== null),
+    likelyCause: head.likelyCause,
     advice: kept.losses?.some(({ finding }) => finding.verdict === 'lost') ? 'advice.save-former-primary' : head.advice,
-    cost: costOf(kept), parts: parts.sort((one, other) => one.atMs - other.atMs), isSilenced: all.every(({ isSilenced }) => isSilenced),
-    counts: Object.fromEntries(INCIDENT_PART_KINDS.map((kind) => [kind, all.reduce((sum, { counts }) => sum + counts[kind], 0)])) as Incident['counts'],
-    ...lostWritesOf(kept), ...dependentsOf(kept), ...(partOf !== undefined && { partOf }),
+    cost: costOf(kept),
+    parts: parts.sort((one, other) => one.atMs - other.atMs),
+    isSilenced: all.every(({ isSilenced }) => isSilenced),
+    counts: Object.fromEntries(
+      INCIDENT_PART_KINDS.map((kind) => [kind, all.reduce((sum, { counts }) => sum + counts[kind], 0)]),
+    ) as Incident['counts'],
+    ...lostWritesOf(kept),
+    ...dependentsOf(kept),
+    ...(partOf !== undefined && { partOf }),
   }
 }

@@ -6,10 +6,21 @@ import type { Sentence } from '../../../core/observe'
 import { INCIDENT_LIMITS } from './limits'
 
 /**
- * What fails. Where two of these strike one member together, the earlier one is taken for the cause. `effect` follows from any other, and is a cause only
- * where no other shows. `planned` is a member that the user stopped or starts.
+ * What fails. Where two of these strike one member together, the earlier one is taken for the cause. `effect` follows
+ * from any other, and is a cause only where no other shows. `planned` is a member that the user stopped or starts.
  */
-export const FAMILIES = ['space', 'member', 'lie', 'network', 'disk', 'clock', 'certificate', 'other', 'effect', 'planned'] as const
+export const FAMILIES = [
+  'space',
+  'member',
+  'lie',
+  'network',
+  'disk',
+  'clock',
+  'certificate',
+  'other',
+  'effect',
+  'planned',
+] as const
 export type Family = (typeof FAMILIES)[number]
 
 const number = v.pipe(v.number(), v.finite())
@@ -18,30 +29,55 @@ const sentence = v.object({ key: v.string(), parameters: v.record(v.string(), v.
 
 const flag = v.exactOptional(v.literal(true))
 const lostWrites = v.object({
-  groupId: v.string(), formerPrimaryId: v.nullable(v.string()), newPrimaryId: v.string(), verdict: v.picklist(['lost', 'none-known', 'unknown']),
-  atLeast: v.nullable(number), unit: v.nullable(v.picklist(['bytes', 'entries'])), seenBeforeMs: v.nullable(number),
+  groupId: v.string(),
+  formerPrimaryId: v.nullable(v.string()),
+  newPrimaryId: v.string(),
+  verdict: v.picklist(['lost', 'none-known', 'unknown']),
+  atLeast: v.nullable(number),
+  unit: v.nullable(v.picklist(['bytes', 'entries'])),
+  seenBeforeMs: v.nullable(number),
 })
 
 const ownSchema = v.object({
-  id: v.string(), clusterId: v.string(), sinceMs: number, untilMs: v.nullable(number),
+  id: v.string(),
+  clusterId: v.string(),
+  sinceMs: number,
+  untilMs: v.nullable(number),
   /** Nobody is told of a draft. It goes without a trace unless one of its signs becomes sure. */
   isDraft: v.boolean(),
   /** The best explanation so far; a lower rank is a better one. */
-  head: v.object({ rank: number, family: v.picklist(FAMILIES), cause: v.string(), nodeIds: texts, sentence, likelyCause: v.string(), advice: v.string(), stopsWrites: flag }),
+  head: v.object({
+    rank: number,
+    family: v.picklist(FAMILIES),
+    cause: v.string(),
+    nodeIds: texts,
+    sentence,
+    likelyCause: v.string(),
+    advice: v.string(),
+    stopsWrites: flag,
+  }),
   /** The signs, alerts and faults that it has had. */
-  keys: texts, alertIds: texts, faultIds: texts,
+  keys: texts,
+  alertIds: texts,
+  faultIds: texts,
   /** When a cause last began, and when one was last seen. */
-  struckAtMs: number, causeAtMs: number,
+  struckAtMs: number,
+  causeAtMs: number,
   /** When it last showed anything graver than a warning that is an effect. */
   graveAtMs: v.exactOptional(number),
   /** Null while anything shows that holds it open. */
   wellSinceMs: v.nullable(number),
   /** How often its cause has come, and the longest pause between two times. */
-  times: number, pauseMs: number,
-  outcome: v.nullable(sentence), laterOutcomes: v.exactOptional(v.array(sentence)),
+  times: number,
+  pauseMs: number,
+  outcome: v.nullable(sentence),
+  laterOutcomes: v.exactOptional(v.array(sentence)),
   /** In how many groups the outcome says that writes stopped. */
   stoppedGroups: v.exactOptional(number),
-  /** Writes that a leader refused: why, since when (null if it is over), for how long before that, and whether all of them. */
+  /**
+   * Writes that a leader refused: why, since when (null if it is over), for how long before that, and whether all of
+   * them.
+   */
   refusal: v.exactOptional(v.object({ sentence, sinceMs: v.nullable(number), forMs: number, isWhole: v.boolean() })),
   /** How long members were out of the console's sight, and whether all were. */
   blindness: v.exactOptional(v.object({ forMs: number, isWhole: v.boolean(), members: sentence.entries.parameters })),
@@ -50,7 +86,10 @@ const ownSchema = v.object({
   /** It began as a planned switchover. */
   isOverdue: flag,
   cost: v.object({
-    leaderlessMs: number, leaderlessSinceMs: v.nullable(number), hasNoElections: flag, hasPrimary: flag,
+    leaderlessMs: number,
+    leaderlessSinceMs: v.nullable(number),
+    hasNoElections: flag,
+    hasPrimary: flag,
     requests: v.nullable(v.object({ waited: number, failed: number, writesWaited: number, writesFailed: number })),
   }),
   unseenMs: number,
@@ -58,9 +97,13 @@ const ownSchema = v.object({
   isCutShort: v.boolean(),
   /** It ended because the user detached the cluster. */
   isDetached: flag,
-  parts: v.array(v.object({ atMs: number, kind: v.picklist(INCIDENT_PART_KINDS), sentence, alertId: v.exactOptional(v.string()) })),
+  parts: v.array(
+    v.object({ atMs: number, kind: v.picklist(INCIDENT_PART_KINDS), sentence, alertId: v.exactOptional(v.string()) }),
+  ),
   counts: v.object(v.entriesFromList(INCIDENT_PART_KINDS, number)),
-  needsYou: v.boolean(), isSilenced: v.boolean(), isNotified: v.boolean(),
+  needsYou: v.boolean(),
+  isSilenced: v.boolean(),
+  isNotified: v.boolean(),
   /** Its last notification said that writes go on. */
   hasReassured: v.boolean(),
   /** The id of the incident, of the store that this cluster depends on, whose card shows this one. */
@@ -75,12 +118,36 @@ export type OwnCase = v.InferOutput<typeof ownSchema>
 export type Case = v.InferOutput<typeof caseSchema>
 export type Head = Case['head']
 
-export const words = (key: ConsoleSentenceKey, parameters: Sentence['parameters'] = {}): Sentence => ({ key, parameters })
+export const words = (key: ConsoleSentenceKey, parameters: Sentence['parameters'] = {}): Sentence => ({
+  key,
+  parameters,
+})
 
 export const draftOf = (id: string, clusterId: string, sinceMs: number, head: Head): Case => ({
-  id, clusterId, sinceMs, untilMs: null, isDraft: true, head, keys: [], alertIds: [], faultIds: [], struckAtMs: sinceMs, causeAtMs: sinceMs, wellSinceMs: null,
-  times: 1, pauseMs: 0, outcome: null, cost: { leaderlessMs: 0, leaderlessSinceMs: null, requests: null }, unseenMs: 0, isCutShort: false,
-  parts: [], counts: { fault: 0, member: 0, election: 0, link: 0, alert: 0, unseen: 0 }, needsYou: false, isSilenced: false, isNotified: false, hasReassured: false,
+  id,
+  clusterId,
+  sinceMs,
+  untilMs: null,
+  isDraft: true,
+  head,
+  keys: [],
+  alertIds: [],
+  faultIds: [],
+  struckAtMs: sinceMs,
+  causeAtMs: sinceMs,
+  wellSinceMs: null,
+  times: 1,
+  pauseMs: 0,
+  outcome: null,
+  cost: { leaderlessMs: 0, leaderlessSinceMs: null, requests: null },
+  unseenMs: 0,
+  isCutShort: false,
+  parts: [],
+  counts: { fault: 0, member: 0, election: 0, link: 0, alert: 0, unseen: 0 },
+  needsYou: false,
+  isSilenced: false,
+  isNotified: false,
+  hasReassured: false,
 })
 
 /** Returns false if the list has the item already. The oldest item makes room. */
@@ -97,7 +164,8 @@ export function addPart({ parts, counts }: Case, part: IncidentPart): void {
 }
 
 /** Writes have stopped now, for want of a leader or because they are refused. */
-export const isOutage = ({ cost, refusal }: OwnCase): boolean => (cost.leaderlessSinceMs ?? refusal?.sinceMs ?? null) !== null
+export const isOutage = ({ cost, refusal }: OwnCase): boolean =>
+  (cost.leaderlessSinceMs ?? refusal?.sinceMs ?? null) !== null
 
 /** What was recorded stays: a further outcome follows the first. */
 export function addOutcome(kept: Case, outcome: Sentence): void {

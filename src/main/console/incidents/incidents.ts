@@ -18,7 +18,12 @@ type Query = InputOf<(typeof incidentsContract)['incidents.list']>
 
 export interface IncidentPorts {
   /** Null if there is no history. */
-  readonly store: { open(): readonly unknown[]; list(query: Query): readonly unknown[]; get?(id: string): unknown; save(kept: Case): unknown } | null
+  readonly store: {
+    open(): readonly unknown[]
+    list(query: Query): readonly unknown[]
+    get?(id: string): unknown
+    save(kept: Case): unknown
+  } | null
   /** When an earlier console last recorded anything of the cluster. */
   readonly seenUntilMs: (clusterId: string) => number | null
   readonly nameOf?: (clusterId: string) => string | undefined
@@ -40,7 +45,9 @@ function inOneMessage(newestFirst: readonly Incident[]): Incident[] {
   let bytes = 0
   return newestFirst.map((incident) => {
     bytes += Buffer.byteLength(JSON.stringify(incident))
-    return bytes <= INCIDENT_LIMITS.detailedBytesMax ? incident : { ...incident, parts: [], alertIds: [], faultIds: incident.faultIds.slice(0, 1) }
+    return bytes <= INCIDENT_LIMITS.detailedBytesMax
+      ? incident
+      : { ...incident, parts: [], alertIds: [], faultIds: incident.faultIds.slice(0, 1) }
   })
 }
 
@@ -61,7 +68,15 @@ export class Incidents {
   constructor(ports: IncidentPorts) {
     this.ports = ports
     const open = casesIn(ports.store?.open())
-    for (const id of new Set(open.map(({ clusterId }) => clusterId))) this.books.set(id, new Book(id, open.filter(({ clusterId }) => clusterId === id), ports.seenUntilMs(id)))
+    for (const id of new Set(open.map(({ clusterId }) => clusterId)))
+      this.books.set(
+        id,
+        new Book(
+          id,
+          open.filter(({ clusterId }) => clusterId === id),
+          ports.seenUntilMs(id),
+        ),
+      )
     for (const kept of open) this.told.set(kept, '')
     for (const kept of open) {
       const owner = this.remembered().find(({ id }) => id === kept.partOf) ?? this.stored(kept.partOf ?? '')
@@ -85,17 +100,34 @@ export class Incidents {
   /** An incident that is part of another is listed as that one. */
   list(query: Query): Incident[] {
     const { clusterId, fromMs, toMs, limit } = query
-    const latest = new Map([...casesIn(this.ports.store?.list(query)), ...this.remembered()].map((kept) => [kept.id, kept]))
-    const owners = [...latest.values()].map((kept) => (kept.partOf === undefined ? kept : (latest.get(kept.partOf) ?? this.stored(kept.partOf) ?? alone(kept))))
-    return [...new Map(owners.map((kept) => [kept.id, kept])).values()].map(cardOf)
-      .filter((card) => (clusterId === null || clustersOf(card).includes(clusterId)) && (card.untilMs ?? Infinity) >= fromMs && card.sinceMs <= (toMs ?? Infinity))
-      .sort((one, other) => other.sinceMs - one.sinceMs).slice(0, limit)
+    const latest = new Map(
+      [...casesIn(this.ports.store?.list(query)), ...this.remembered()].map((kept) => [kept.id, kept]),
+    )
+    const owners = [...latest.values()].map((kept) =>
+      kept.partOf === undefined ? kept : (latest.get(kept.partOf) ?? this.stored(kept.partOf) ?? alone(kept)),
+    )
+    return [...new Map(owners.map((kept) => [kept.id, kept])).values()]
+      .map(cardOf)
+      .filter(
+        (card) =>
+          (clusterId === null || clustersOf(card).includes(clusterId)) &&
+          (card.untilMs ?? Infinity) >= fromMs &&
+          card.sinceMs <= (toMs ?? Infinity),
+      )
+      .sort((one, other) => other.sinceMs - one.sinceMs)
+      .slice(0, limit)
   }
 
   find(id: string): Result<Incident, 'not-found'> {
-    const byId = (wanted?: string): Case | undefined => this.remembered().findLast((each) => each.id === wanted) ?? this.stored(wanted ?? '')
+    const byId = (wanted?: string): Case | undefined =>
+      this.remembered().findLast((each) => each.id === wanted) ?? this.stored(wanted ?? '')
     const kept = byId(id)
-    if (kept === undefined) return fail('not-found', 'There is no incident with this id.', '`quorate incidents` lists them. Old ones leave with the history.')
+    if (kept === undefined)
+      return fail(
+        'not-found',
+        'There is no incident with this id.',
+        '`quorate incidents` lists them. Old ones leave with the history.',
+      )
     return ok(cardOf(byId(kept.partOf) ?? alone(kept)))
   }
 
@@ -106,10 +138,12 @@ export class Incidents {
     this.summaries.set(clusterId, scene.derivation.sentence)
     book.step(scene)
     this.stacks.step(scene, book.holders)
-    for (const id of [clusterId, ...this.stacks.dependentsOf(clusterId)]) for (const { kept } of this.books.get(id)?.holders ?? []) this.link(kept, atMs)
+    for (const id of [clusterId, ...this.stacks.dependentsOf(clusterId)])
+      for (const { kept } of this.books.get(id)?.holders ?? []) this.link(kept, atMs)
     for (const holder of book.holders) {
       const { kept } = holder
-      if (!kept.isDraft && (this.told.has(kept) || this.owners.has(kept) || !this.stacks.awaitsCause(kept, atMs))) this.publish(holder, scene)
+      if (!kept.isDraft && (this.told.has(kept) || this.owners.has(kept) || !this.stacks.awaitsCause(kept, atMs)))
+        this.publish(holder, scene)
     }
   }
 
@@ -148,7 +182,9 @@ export class Incidents {
   }
 
   private open(): Case[] {
-    return [...this.books.values()].flatMap(({ holders }) => holders.flatMap(({ kept }) => (kept.untilMs === null && this.told.has(kept) ? [kept] : [])))
+    return [...this.books.values()].flatMap(({ holders }) =>
+      holders.flatMap(({ kept }) => (kept.untilMs === null && this.told.has(kept) ? [kept] : [])),
+    )
   }
 
   /** The later of two with one id is the newer. */
@@ -169,8 +205,16 @@ export class Incidents {
     if (cause === null) return
     const owner = this.owners.get(cause.kept) ?? cause.kept
     const { dependents = [] } = owner
-    if (owner.clusterId === kept.clusterId || dependents.length >= INCIDENT_LIMITS.dependentsMax || dependents.some((each) => each.kept.id === kept.id)) return
-    owner.dependents = [...dependents, { name: this.ports.nameOf?.(kept.clusterId) ?? kept.clusterId, storeName: cause.storeName, kept }]
+    if (
+      owner.clusterId === kept.clusterId ||
+      dependents.length >= INCIDENT_LIMITS.dependentsMax ||
+      dependents.some((each) => each.kept.id === kept.id)
+    )
+      return
+    owner.dependents = [
+      ...dependents,
+      { name: this.ports.nameOf?.(kept.clusterId) ?? kept.clusterId, storeName: cause.storeName, kept },
+    ]
     owner.isNotified ||= kept.isNotified
     Object.assign(kept, { partOf: owner.id, isNotified: false })
     this.owners.set(kept, owner)
@@ -181,7 +225,8 @@ export class Incidents {
   /** The store's card keeps what it has shown so far. */
   private unlink(kept: Case, atMs: number): void {
     const owner = this.owners.get(kept)
-    for (const each of owner?.dependents ?? []) if (each.kept === kept) each.kept = { ...structuredClone(kept), untilMs: atMs }
+    for (const each of owner?.dependents ?? [])
+      if (each.kept === kept) each.kept = { ...structuredClone(kept), untilMs: atMs }
     this.owners.delete(kept)
     delete kept.partOf
     if (owner !== undefined) this.tell(owner)
@@ -192,10 +237,19 @@ export class Incidents {
     const owner = this.owners.get(kept) ?? kept
     if (signs.length > 0) kept.isSilenced = this.isSilenced(holder, derivation.atMs)
     // Who was told that writes go on has to hear that they no longer do.
-    const hasWorsened = kept.hasReassured
-      && (derivation.atMs - (kept.cost.leaderlessSinceMs ?? Infinity) >= INCIDENT_LIMITS.aftermathMs || signs.some((sign) => sign.stopsWrites && stopsWrites(sign)))
-    const rings = kept.untilMs === null && kept.needsYou && (!owner.isNotified || hasWorsened) && !kept.isSilenced
-      && signs.some(({ alert, isPresent }) => isPresent && alert?.phase === 'firing' && this.ports.notifies(kept.clusterId, alert.code))
+    const hasWorsened =
+      kept.hasReassured &&
+      (derivation.atMs - (kept.cost.leaderlessSinceMs ?? Infinity) >= INCIDENT_LIMITS.aftermathMs ||
+        signs.some((sign) => sign.stopsWrites && stopsWrites(sign)))
+    const rings =
+      kept.untilMs === null &&
+      kept.needsYou &&
+      (!owner.isNotified || hasWorsened) &&
+      !kept.isSilenced &&
+      signs.some(
+        ({ alert, isPresent }) =>
+          isPresent && alert?.phase === 'firing' && this.ports.notifies(kept.clusterId, alert.code),
+      )
     const hasStopped = derivation.state === 'no-quorum' || signs.some((sign) => sign.isPresent && sign.stopsWrites)
     if (rings) Object.assign(owner, { isNotified: true, hasReassured: !hasWorsened && !hasStopped })
     if (owner !== kept) this.tell(kept)
@@ -212,16 +266,22 @@ export class Incidents {
     if (text === this.told.get(kept)) return
     this.told.set(kept, text)
     this.ports.store?.save(kept)
-    if (kept.untilMs !== null) this.ended = [...this.ended.filter((each) => each !== kept).slice(1 - INCIDENT_LIMITS.rememberedMax), kept]
+    if (kept.untilMs !== null)
+      this.ended = [...this.ended.filter((each) => each !== kept).slice(1 - INCIDENT_LIMITS.rememberedMax), kept]
     for (const listener of this.listeners) listener(incident)
     const sentences = [kept.head.sentence, this.summaries.get(kept.clusterId)].filter((each) => each !== undefined)
     if (rings) this.ports.notify(incident, sentences)
-    if (isOver && !incident.isSilenced) this.ports.notify(incident, [words('incident.over', { forMs: untilMs - sinceMs }), ...sentences])
+    if (isOver && !incident.isSilenced)
+      this.ports.notify(incident, [words('incident.over', { forMs: untilMs - sinceMs }), ...sentences])
   }
 
   /** An effect that is still pending does not count: it would break the silence for the length of each election. */
   private isSilenced({ kept: { clusterId, head }, signs }: Holder, atMs: number): boolean {
-    const alerts = signs.flatMap((sign) => (sign.alert && (sign.alert.phase === 'firing' || (isCause(sign) && sign.family === head.family)) ? [sign.alert] : []))
+    const alerts = signs.flatMap((sign) =>
+      sign.alert && (sign.alert.phase === 'firing' || (isCause(sign) && sign.family === head.family))
+        ? [sign.alert]
+        : [],
+    )
     if (alerts.length > 0) return alerts.every(({ silencedUntilMs }) => (silencedUntilMs ?? 0) > atMs)
     return (head.nodeIds.length > 0 ? head.nodeIds : [null]).every((nodeId) => this.ports.isSilenced(clusterId, nodeId))
   }

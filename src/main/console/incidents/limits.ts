@@ -25,7 +25,10 @@ export const INCIDENT_LIMITS = {
   /** A new primary reports its fork point within the first of these times, if at all within the second. */
   forkExpectedMs: 5_000,
   forkWaitMs: 55_000,
-  /** A cluster reacts this soon to the failure of its store, and to its return: the default lifetime of Patroni's leader lock. */
+  /**
+   * A cluster reacts this soon to the failure of its store, and to its return: the default lifetime of Patroni's leader
+   * lock.
+   */
   stackMs: 30_000,
   /** While its store is in trouble, an incident waits this long for the store's to begin. */
   storeWaitMs: 5_000,

@@ -3,7 +3,8 @@ import { isBlind, type Holder } from './belonging'
 import type { Case } from './case'
 import { headOf, named, NOT_OBSERVED, type Scene } from './signs'
 
-const between = (sinceMs: number | null, untilMs: number): number => Math.max(0, Math.round(untilMs - (sinceMs ?? untilMs)))
+const between = (sinceMs: number | null, untilMs: number): number =>
+  Math.max(0, Math.round(untilMs - (sinceMs ?? untilMs)))
 
 export function endVacancy({ cost }: Case, atMs: number): void {
   cost.leaderlessMs += between(cost.leaderlessSinceMs, atMs)
@@ -35,10 +36,15 @@ export function noteBlindness({ kept, signs }: Holder, scene: Scene, previousMs:
   const sign = signs.find(({ alert }) => alert?.code === NOT_OBSERVED)
   if (sign === undefined) return
   // The step that sees the members again ends the last stretch.
-  if (kept.blindness !== undefined && kept.wellSinceMs === null) kept.blindness.forMs += between(previousMs, scene.derivation.atMs)
+  if (kept.blindness !== undefined && kept.wellSinceMs === null)
+    kept.blindness.forMs += between(previousMs, scene.derivation.atMs)
   if (!sign.isPresent) return
   const blindness = (kept.blindness ??= { forMs: 0, isWhole: false, members: { count: 0 } })
-  if (sign.nodeIds.length <= Number(blindness.members['count']) && (blindness.isWhole || sign.alert?.severity !== 'critical')) return
+  if (
+    sign.nodeIds.length <= Number(blindness.members['count']) &&
+    (blindness.isWhole || sign.alert?.severity !== 'critical')
+  )
+    return
   blindness.members = named(scene, sign.nodeIds)
   blindness.isWhole ||= sign.alert?.severity === 'critical'
   if (isBlind(kept.head)) kept.head = headOf(sign)

@@ -1,7 +1,14 @@
 import { expect, test } from 'vitest'
 import { CONSOLE_SENTENCES } from '../../../contract/console-sentences'
 import type { AlertState } from '../../../contract/health'
-import { knownOr, unknown, type Fence, type GroupObservation, type Measured, type NodeObservation } from '../../../core/observation'
+import {
+  knownOr,
+  unknown,
+  type Fence,
+  type GroupObservation,
+  type Measured,
+  type NodeObservation,
+} from '../../../core/observation'
 import { derive, eventsBetween, say, type HealthIssue } from '../../../core/observe'
 import { answered, expecting, momentOf, NOW, silent } from '../../../core/observe/cluster.fixture'
 import { broker, BROKERS, queueWord } from '../../../core/observe/groups.fixture'
@@ -12,7 +19,12 @@ const UNTOLD = unknown('not-reported')
 const epoch = (value: bigint): Fence => ({ kind: 'redis-epoch', value })
 const writer = (value: bigint): Fence => ({ kind: 'writer', value })
 
-function member(id: string, follows: string, fence: Measured<Fence>, more: Partial<GroupObservation> = {}): NodeObservation {
+function member(
+  id: string,
+  follows: string,
+  fence: Measured<Fence>,
+  more: Partial<GroupObservation> = {},
+): NodeObservation {
   const said = answered(id, { rule: 'primary', role: follows === id ? 'primary' : 'standby', leader: follows })
   return { ...said, groups: said.groups.map((group) => ({ ...group, members: UNTOLD, fence, ...more })) }
 }
@@ -20,7 +32,8 @@ function member(id: string, follows: string, fence: Measured<Fence>, more: Parti
 /** How each incident ended that these moments have opened. */
 function outcomesOf(...steps: NodeObservation[][]): (string | null)[] {
   const book = new Book('c')
-  for (const moment of steps.map((step) => momentOf(step))) book.step({ moment, derivation: derive(moment, NOW), events: [], alerts: [], lab: null })
+  for (const moment of steps.map((step) => momentOf(step)))
+    book.step({ moment, derivation: derive(moment, NOW), events: [], alerts: [], lab: null })
   return book.holders.map(({ kept }) => kept.outcome && say(kept.outcome, CONSOLE_SENTENCES))
 }
 
@@ -33,49 +46,96 @@ test('a primary has not stepped down because its epoch becomes known, or because
 })
 
 test('a new primary that does not know its epoch yet is not given that of a standby', () => {
-  expect(outcomesOf(allIn(epoch(0n)), [silent('n1', 'refused'), member('n2', 'n2', UNTOLD), member('n3', 'n1', epoch(0n))])).toEqual(['n2 took over.'])
+  expect(
+    outcomesOf(allIn(epoch(0n)), [silent('n1', 'refused'), member('n2', 'n2', UNTOLD), member('n3', 'n1', epoch(0n))]),
+  ).toEqual(['n2 took over.'])
 })
 
 const firing = ({ key, code, severity, nodeId, sentence, cause, advice }: HealthIssue): AlertState =>
-  ({ id: key, issueKey: key, code, severity, nodeId: nodeId ?? null, peerId: null, sentence, cause, advice, phase: 'firing', sinceMs: NOW, firedAtMs: NOW }) as AlertState
+  ({
+    id: key,
+    issueKey: key,
+    code,
+    severity,
+    nodeId: nodeId ?? null,
+    peerId: null,
+    sentence,
+    cause,
+    advice,
+    phase: 'firing',
+    sinceMs: NOW,
+    firedAtMs: NOW,
+  }) as AlertState
 
 /** The first card after each step but the first. Each issue fires at once. */
 function cardsOf(...steps: NodeObservation[][]) {
   const book = new Book('c')
-  return steps.map((step) => {
-    const moment = momentOf(step, expecting(step.map(({ nodeId }) => nodeId)))
-    const derivation = derive(moment, NOW)
-    book.step({ moment, derivation, events: [], alerts: derivation.issues.map(firing), lab: null })
-    return book.holders.map(({ kept }) => cardOf(kept)).map(({ what, advice }) => [what.map((each) => say(each, CONSOLE_SENTENCES)).join(' '), advice])[0]
-  }).slice(1)
+  return steps
+    .map((step) => {
+      const moment = momentOf(step, expecting(step.map(({ nodeId }) => nodeId)))
+      const derivation = derive(moment, NOW)
+      book.step({ moment, derivation, events: [], alerts: derivation.issues.map(firing), lab: null })
+      return book.holders
+        .map(({ kept }) => cardOf(kept))
+        .map(({ what, advice }) => [what.map((each) => say(each, CONSOLE_SENTENCES)).join(' '), advice])[0]
+    })
+    .slice(1)
 }
 
 test('a card does not say that there is no primary while its commits wait for a standby', () => {
   const primary = (...among: string[]) => member('n1', 'n1', epoch(1n), { waitsFor: { count: 1, among } })
   const [n2, n3] = [member('n2', 'n1', epoch(1n)), member('n3', 'n1', epoch(1n))]
-  const [during, after] = cardsOf([primary('n2'), n2, n3], [primary(), silent('n2', 'timeout'), n3], [primary('n2'), n2, n3])
+  const [during, after] = cardsOf(
+    [primary('n2'), n2, n3],
+    [primary(), silent('n2', 'timeout'), n3],
+    [primary('n2'), n2, n3],
+  )
   expect(during).toEqual(['n2 went silent. Writes wait.', 'advice.restore-standbys'])
   expect(after?.[0]).toMatch(/^n2 went silent\. Writes went on after/)
 })
 
 test('a card advises a promotion while there is no primary, and warns against the old one afterwards', () => {
-  const manual = (id: string, follows: string, fence: bigint) => member(id, follows, epoch(fence), { failover: 'manual' })
+  const manual = (id: string, follows: string, fence: bigint) =>
+    member(id, follows, epoch(fence), { failover: 'manual' })
   const gone = silent('n1', 'refused')
-  expect(cardsOf([manual('n1', 'n1', 1n), manual('n2', 'n1', 1n)], [gone, manual('n2', 'n1', 1n)], [gone, manual('n2', 'n2', 2n)])).toEqual([
-    ['n1 began to refuse connections. No member is primary.', 'advice.promote'], ['n1 began to refuse connections. n2 took over in epoch 2.', 'advice.check-old-primary'],
+  expect(
+    cardsOf(
+      [manual('n1', 'n1', 1n), manual('n2', 'n1', 1n)],
+      [gone, manual('n2', 'n1', 1n)],
+      [gone, manual('n2', 'n2', 2n)],
+    ),
+  ).toEqual([
+    ['n1 began to refuse connections. No member is primary.', 'advice.promote'],
+    ['n1 began to refuse connections. n2 took over in epoch 2.', 'advice.check-old-primary'],
   ])
 })
 
 test('a card names the groups whose writes a failed member has stopped', () => {
   // Only mq1 and mq2 hold q0.
-  const wordsOf = (id: string) => [0, 1, 2].map((at) => queueWord(id, at)).flatMap((word, at) => (at > 0 ? [word] : id === 'mq3' ? [] : [{ ...word, members: knownOr(word.members, []).slice(0, 2) }]))
+  const wordsOf = (id: string) =>
+    [0, 1, 2]
+      .map((at) => queueWord(id, at))
+      .flatMap((word, at) =>
+        at > 0 ? [word] : id === 'mq3' ? [] : [{ ...word, members: knownOr(word.members, []).slice(0, 2) }],
+      )
   const all = BROKERS.map((id) => broker(id, wordsOf(id)))
-  expect(cardsOf(all, [silent('mq1', 'refused'), ...all.slice(1)])[0]?.[0]).toBe('mq1 began to refuse connections. Writes stopped in q0.')
+  expect(cardsOf(all, [silent('mq1', 'refused'), ...all.slice(1)])[0]?.[0]).toBe(
+    'mq1 began to refuse connections. Writes stopped in q0.',
+  )
 })
 
 test('a primary of one group among several that learns its epoch late has taken over once', () => {
-  const withWatchers = (...data: NodeObservation[]) => momentOf([...data, broker('s1', [{ ...queueWord('s1', 0), groupId: 'sentinels', kind: 'watchers', members: UNTOLD }])], expecting(['n1', 'n2', 's1']))
-  const ledBy = (id: string, fence: Measured<Fence>) => withWatchers(member('n1', id, id === 'n1' ? fence : epoch(0n)), member('n2', id, fence))
+  const withWatchers = (...data: NodeObservation[]) =>
+    momentOf(
+      [...data, broker('s1', [{ ...queueWord('s1', 0), groupId: 'sentinels', kind: 'watchers', members: UNTOLD }])],
+      expecting(['n1', 'n2', 's1']),
+    )
+  const ledBy = (id: string, fence: Measured<Fence>) =>
+    withWatchers(member('n1', id, id === 'n1' ? fence : epoch(0n)), member('n2', id, fence))
   const [first, unfenced, fenced] = [ledBy('n1', epoch(0n)), ledBy('n2', UNTOLD), ledBy('n2', epoch(1n))]
-  expect([...eventsBetween(first, unfenced), ...eventsBetween(unfenced, fenced)].filter(({ kind, sentence }) => kind === 'leader-elected' && sentence.parameters['leader'] === 'n2')).toHaveLength(1)
+  expect(
+    [...eventsBetween(first, unfenced), ...eventsBetween(unfenced, fenced)].filter(
+      ({ kind, sentence }) => kind === 'leader-elected' && sentence.parameters['leader'] === 'n2',
+    ),
+  ).toHaveLength(1)
 })

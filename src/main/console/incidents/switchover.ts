@@ -1,4 +1,6 @@
-/** Recognises the switchovers that an engine marks as planned, and holds back their alerts while they are on time. Pure. */
+/**
+ * Recognises the switchovers that an engine marks as planned, and holds back their alerts while they are on time. Pure.
+ */
 import type { AlertState } from '../../../contract/health'
 import type { ClusterMoment } from '../../../core/observation'
 import { leaderOf, type ClusterDerivation, type HealthIssue } from '../../../core/observe'
@@ -29,7 +31,8 @@ function leadersIn(derivation: ClusterDerivation): string[] {
   return derivation.totals?.members.flatMap(({ nodeId, leads }) => (leads > 0 ? [nodeId] : [])) ?? []
 }
 
-const without = (ids: readonly string[], others: readonly string[]): string[] => ids.filter((id) => !others.includes(id))
+const without = (ids: readonly string[], others: readonly string[]): string[] =>
+  ids.filter((id) => !others.includes(id))
 
 export class Switchovers {
   /** `overdue`: writes did not go on in time. */
@@ -47,16 +50,25 @@ export class Switchovers {
   /** Returns a planned switchover once, when it has ended in time. */
   step(moment: ClusterMoment, derivation: ClusterDerivation): CompletedSwitchover | null {
     const { atMs } = derivation
-    this.followMark(moment.observations.some(({ isSwitchingOver }) => isSwitchingOver), atMs)
+    this.followMark(
+      moment.observations.some(({ isSwitchingOver }) => isSwitchingOver),
+      atMs,
+    )
     this.followLeaders(derivation)
     const { change, mark, leaders } = this
-    if (change !== null && mark !== null && (change.untilMs === null || (this.hasMoved(change) && atMs - change.untilMs <= LIMITS.causeWaitMs))) {
+    if (
+      change !== null &&
+      mark !== null &&
+      (change.untilMs === null || (this.hasMoved(change) && atMs - change.untilMs <= LIMITS.causeWaitMs))
+    ) {
       change.isPlanned ||= mark.sinceMs - change.sinceMs <= LIMITS.switchoverMs
       if (this.hasMoved(change)) this.mark = null
     }
-    const isUnderWay = change?.isPlanned === true && (change.untilMs === null || atMs - change.untilMs <= LIMITS.switchoverMs)
+    const isUnderWay =
+      change?.isPlanned === true && (change.untilMs === null || atMs - change.untilMs <= LIMITS.switchoverMs)
     if (!isUnderWay) {
-      this.phase = mark !== null && atMs - mark.sinceMs <= LIMITS.switchoverMs && change?.untilMs !== null ? 'on-time' : null
+      this.phase =
+        mark !== null && atMs - mark.sinceMs <= LIMITS.switchoverMs && change?.untilMs !== null ? 'on-time' : null
       this.leaving = this.former = leaders
       return null
     }
@@ -69,13 +81,17 @@ export class Switchovers {
     return { fromIds: without(change.before, leaders), toIds: without(leaders, change.before), tookMs }
   }
 
-  /** The issues that may raise alerts now. An alert that fires already goes on, and so does the failure of a member that hands nothing over. */
+  /**
+   * The issues that may raise alerts now. An alert that fires already goes on, and so does the failure of a member that
+   * hands nothing over.
+   */
   unexcused(issues: readonly HealthIssue[], alerts: () => readonly AlertState[]): readonly HealthIssue[] {
     if (this.phase !== 'on-time') return issues
     const firing = new Set(alerts().flatMap(({ phase, issueKey }) => (phase === 'firing' ? [issueKey] : [])))
     // A former primary may restart, or stay primary until it is demoted.
     const isOfOthers = ({ code, nodeId = '', nodeIds = [] }: HealthIssue): boolean =>
-      (code === 'node-failed' && !this.leaving.includes(nodeId)) || (code === 'two-primaries' && !nodeIds.some((id) => this.former.includes(id)))
+      (code === 'node-failed' && !this.leaving.includes(nodeId)) ||
+      (code === 'two-primaries' && !nodeIds.some((id) => this.former.includes(id)))
     return issues.filter((issue) => firing.has(issue.key) || NEVER_HELD.includes(issue.code) || isOfOthers(issue))
   }
 
@@ -93,11 +109,17 @@ export class Switchovers {
   private followLeaders(derivation: ClusterDerivation): void {
     const { atMs, state, writes, isReadOnly = false, topology } = derivation
     const [before, now] = [this.leaders, leadersIn(derivation)]
-    const goesOn = (state === 'quorate' || state === 'at-risk') && (isReadOnly || (writes !== 'refused' && writes !== 'partial'))
+    const goesOn =
+      (state === 'quorate' || state === 'at-risk') && (isReadOnly || (writes !== 'refused' && writes !== 'partial'))
     const hasNewLeader = without(now, before).length > 0
     // Commits may wait for a moment after a promotion, until the standbys follow.
-    const isSettling = this.phase === 'on-time' && this.change?.isReported === true && this.mark === null && !hasNewLeader
-      && atMs - (this.change.untilMs ?? 0) <= LIMITS.aftermathMs && topology.nodes.every(({ id, reachability }) => reachability === 'ok' || !before.includes(id))
+    const isSettling =
+      this.phase === 'on-time' &&
+      this.change?.isReported === true &&
+      this.mark === null &&
+      !hasNewLeader &&
+      atMs - (this.change.untilMs ?? 0) <= LIMITS.aftermathMs &&
+      topology.nodes.every(({ id, reachability }) => reachability === 'ok' || !before.includes(id))
     if (this.change?.untilMs !== null && before.length > 0 && (hasNewLeader || !goesOn) && !isSettling) {
       this.change = { before, sinceMs: atMs, untilMs: null, isPlanned: false, isReported: false }
     }

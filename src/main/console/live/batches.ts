@@ -1,6 +1,12 @@
-/** Gathers the clusters that have news. Deriving several in one go takes less processor time, and delays no answer that is on its way. */
+/**
+ * Gathers the clusters that have news. Deriving several in one go takes less processor time, and delays no answer that
+ * is on its way.
+ */
 
-/** A batch ends this long after its last cluster has joined. Observations that arrive within this time are told as one moment. */
+/**
+ * A batch ends this long after its last cluster has joined. Observations that arrive within this time are told as one
+ * moment.
+ */
 const GATHER_MS = 40
 /** Clusters can join a batch for this long. */
 const OPEN_MS = 110

@@ -7,12 +7,23 @@ import { createLive, type Live, type Settled } from './live'
 
 const none = unknown('not-measured')
 const says = (nodeId: string, leaderId: string, term: bigint): NodeObservation => ({
-  ...silentObservation({ clusterId: 'c', nodeId, name: nodeId, atMs: Date.now(), source: { endpoint: nodeId, path: 'simulated' } }, 'unknown', ''),
+  ...silentObservation(
+    { clusterId: 'c', nodeId, name: nodeId, atMs: Date.now(), source: { endpoint: nodeId, path: 'simulated' } },
+    'unknown',
+    '',
+  ),
   reachability: 'ok',
-  groups: [{
-    groupId: 'g', role: nodeId === leaderId ? 'leader' : 'follower', fence: { kind: 'raft-term', value: term }, leaderId, members: none,
-    log: { firstAvailable: none, last: none, persisted: none, committed: none, applied: none }, peers: [],
-  }],
+  groups: [
+    {
+      groupId: 'g',
+      role: nodeId === leaderId ? 'leader' : 'follower',
+      fence: { kind: 'raft-term', value: term },
+      leaderId,
+      members: none,
+      log: { firstAvailable: none, last: none, persisted: none, committed: none, applied: none },
+      peers: [],
+    },
+  ],
 })
 
 let live: Live
@@ -22,8 +33,16 @@ beforeEach(() => {
   vi.useFakeTimers()
   settled = []
   delayMs = 0
-  live = createLive({ nowMs: Date.now, delayMs: () => delayMs, thresholds: () => DEFAULT_THRESHOLDS, onSettled: (each) => settled.push(each) })
-  live.expected('c', ['n1', 'n2', 'n3'].map((id) => ({ id, name: id, endpoint: id, voter: true })))
+  live = createLive({
+    nowMs: Date.now,
+    delayMs: () => delayMs,
+    thresholds: () => DEFAULT_THRESHOLDS,
+    onSettled: (each) => settled.push(each),
+  })
+  live.expected(
+    'c',
+    ['n1', 'n2', 'n3'].map((id) => ({ id, name: id, endpoint: id, voter: true })),
+  )
 })
 afterEach(() => {
   live.close()
@@ -47,7 +66,10 @@ describe('live', () => {
     round('n1', 1n)
     vi.setSystemTime(Date.now() - 600_000)
     round('n2', 2n)
-    expect(settled.at(-1)).toMatchObject({ derivation: { leader: { value: 'n2' } }, events: [{}, {}, { kind: 'leader-elected' }] })
+    expect(settled.at(-1)).toMatchObject({
+      derivation: { leader: { value: 'n2' } },
+      events: [{}, {}, { kind: 'leader-elected' }],
+    })
   })
 
   it('lets answers grow stale after the clock was set back', () => {
@@ -68,7 +90,9 @@ describe('live', () => {
       vi.advanceTimersByTime(10)
     }
     vi.advanceTimersByTime(40)
-    const toldAfterMs = settled.filter(({ observations }) => observations.length > 0).map(({ moment }) => moment.atMs - beganMs)
+    const toldAfterMs = settled
+      .filter(({ observations }) => observations.length > 0)
+      .map(({ moment }) => moment.atMs - beganMs)
     expect(toldAfterMs).toHaveLength(29)
     expect([...new Set(toldAfterMs)]).toEqual([140, 250, 330])
   })
@@ -112,7 +136,11 @@ describe('live', () => {
     expect(changes.length).toBeGreaterThan(4)
     expect(changes.flatMap(({ isPartial }, i) => (isPartial ? [] : [i]))).toEqual([0, changes.length - 1])
     const { moment, derivation } = settled.at(-1) ?? {}
-    expect(changes.reduce<unknown>((view, { patch }) => applyPatch(view, patch), undefined)).toEqual({ moment, derivation, thresholds: DEFAULT_THRESHOLDS })
+    expect(changes.reduce<unknown>((view, { patch }) => applyPatch(view, patch), undefined)).toEqual({
+      moment,
+      derivation,
+      thresholds: DEFAULT_THRESHOLDS,
+    })
   })
 
   it('lets what nobody renews grow stale with time alone', () => {
@@ -124,8 +152,16 @@ describe('live', () => {
 
   it('derives a cluster that is rarely asked not at each beat, and least often while it is well', () => {
     live.close()
-    live = createLive({ nowMs: Date.now, delayMs: () => 0, thresholds: () => thresholdsFor(5_000), onSettled: (each) => settled.push(each) })
-    live.expected('c', ['n1', 'n2', 'n3'].map((id) => ({ id, name: id, endpoint: id, voter: true })))
+    live = createLive({
+      nowMs: Date.now,
+      delayMs: () => 0,
+      thresholds: () => thresholdsFor(5_000),
+      onSettled: (each) => settled.push(each),
+    })
+    live.expected(
+      'c',
+      ['n1', 'n2', 'n3'].map((id) => ({ id, name: id, endpoint: id, voter: true })),
+    )
     const viewsIn = (beats: number): number => {
       settled = []
       for (let beat = 0; beat < beats; beat += 1) {
@@ -143,8 +179,16 @@ describe('live', () => {
   it('sends a window nothing between the rounds of a calm cluster, while alerts still hear that it is watched; a new limit counts at once', () => {
     let thresholds = thresholdsFor(5_000)
     live.close()
-    live = createLive({ nowMs: Date.now, delayMs: () => 0, thresholds: () => thresholds, onSettled: (each) => settled.push(each) })
-    live.expected('c', ['n1', 'n2', 'n3'].map((id) => ({ id, name: id, endpoint: id, voter: true })))
+    live = createLive({
+      nowMs: Date.now,
+      delayMs: () => 0,
+      thresholds: () => thresholds,
+      onSettled: (each) => settled.push(each),
+    })
+    live.expected(
+      'c',
+      ['n1', 'n2', 'n3'].map((id) => ({ id, name: id, endpoint: id, voter: true })),
+    )
     round('n1', 1n)
     const changes: unknown[] = []
     live.watch((change) => changes.push(change))
@@ -163,11 +207,24 @@ describe('live', () => {
     delayMs = 10_000
     live.tick()
     expect(settled.at(-1)).toMatchObject({
-      events: [], derivation: { state: 'behind', leader: { value: 'n1' }, issues: [], margin: { canLose: 1 }, topology: { nodes: [{ stale: true, role: 'leader' }, {}, {}] } },
+      events: [],
+      derivation: {
+        state: 'behind',
+        leader: { value: 'n1' },
+        issues: [],
+        margin: { canLose: 1 },
+        topology: { nodes: [{ stale: true, role: 'leader' }, {}, {}] },
+      },
     })
     // The deadlines of questions that could not be read in time.
     for (const id of ['n1', 'n2', 'n3']) {
-      live.observed(silentObservation({ clusterId: 'c', nodeId: id, name: id, atMs: Date.now(), source: { endpoint: id, path: 'simulated' } }, 'timeout', ''))
+      live.observed(
+        silentObservation(
+          { clusterId: 'c', nodeId: id, name: id, atMs: Date.now(), source: { endpoint: id, path: 'simulated' } },
+          'timeout',
+          '',
+        ),
+      )
     }
     vi.advanceTimersByTime(100)
     expect(live.view('c').derivation).toMatchObject({ state: 'behind', leader: { value: 'n1' } })
@@ -190,7 +247,14 @@ it('an answer counts as proof of what was committed, though it is replaced withi
   const at = (value: bigint) => ({ unit: 'entries', lineage: 'g', value }) as const
   const holding = (nodeId: string, term: bigint, entries: bigint): NodeObservation => {
     const said = says(nodeId, nodeId, term)
-    const log = { firstAvailable: none, last: at(entries), persisted: at(entries), committed: at(entries), applied: at(entries), keptAfter: term }
+    const log = {
+      firstAvailable: none,
+      last: at(entries),
+      persisted: at(entries),
+      committed: at(entries),
+      applied: at(entries),
+      keptAfter: term,
+    }
     return { ...said, groups: said.groups.map((group) => ({ ...group, log })) }
   }
   const last = holding('n1', 1n, 60n)

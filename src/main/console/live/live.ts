@@ -4,14 +4,29 @@ import type { WholeMoment } from '../../../contract/groups'
 import { diff } from '../../../core/base'
 import type { ClusterMoment, ExpectedMember, NodeObservation } from '../../../core/observation'
 import {
-  applyChange, derive, eventsBetween, NOTHING_EARLIER, remember, withPlannedChange, withShownGroups,
-  type ClusterDerivation, type ClusterEvent, type Earlier, type Thresholds,
+  applyChange,
+  derive,
+  eventsBetween,
+  NOTHING_EARLIER,
+  remember,
+  withPlannedChange,
+  withShownGroups,
+  type ClusterDerivation,
+  type ClusterEvent,
+  type Earlier,
+  type Thresholds,
 } from '../../../core/observe'
 import { Batches } from './batches'
 
-/** A view is derived again without a new answer only at this age. At the usual poll interval the next answers come sooner. */
+/**
+ * A view is derived again without a new answer only at this age. At the usual poll interval the next answers come
+ * sooner.
+ */
 const RENEW_AFTER_MS = 1_050
-/** The same for a cluster that is well and rarely asked. Alerts and incidents take 5 s without a view for a time in which nobody watched. */
+/**
+ * The same for a cluster that is well and rarely asked. Alerts and incidents take 5 s without a view for a time in
+ * which nobody watched.
+ */
 const RENEW_CALM_AFTER_MS = 2_600
 /** Up to this age, the view of such a cluster is passed on to them as it is. */
 const CALM_HOLDS_MS = 10_000
@@ -56,14 +71,29 @@ interface Entry {
 }
 
 const unheard = (clusterId: string, atMs: number): Entry => ({
-  moment: { clusterId, atMs, expected: [], observations: [] }, told: null, pending: [], changed: false, settledAtMs: atMs, earlier: NOTHING_EARLIER, view: null,
+  moment: { clusterId, atMs, expected: [], observations: [] },
+  told: null,
+  pending: [],
+  changed: false,
+  settledAtMs: atMs,
+  earlier: NOTHING_EARLIER,
+  view: null,
 })
 
 /** As far as the members were heard: what they say now may still wait to be read. */
-const wholeOf = ({ moment, earlier }: Entry, { nowMs, delayMs, thresholds }: Omit<LiveOptions, 'onSettled'>): WholeMoment =>
-  ({ moment: { ...moment, atMs: nowMs() - delayMs() }, thresholds: thresholds(moment.clusterId), earlier })
+const wholeOf = (
+  { moment, earlier }: Entry,
+  { nowMs, delayMs, thresholds }: Omit<LiveOptions, 'onSettled'>,
+): WholeMoment => ({
+  moment: { ...moment, atMs: nowMs() - delayMs() },
+  thresholds: thresholds(moment.clusterId),
+  earlier,
+})
 
-const lastJudged = (whole: WholeMoment): WholeMoment => ({ ...whole, moment: whole.earlier.census?.moment ?? whole.moment })
+const lastJudged = (whole: WholeMoment): WholeMoment => ({
+  ...whole,
+  moment: whole.earlier.census?.moment ?? whole.moment,
+})
 
 function viewOf({ moment, thresholds, earlier }: WholeMoment, nowMs: number): ClusterView {
   const derivation = derive(moment, nowMs, thresholds, earlier)
@@ -77,32 +107,62 @@ function settle(entry: Entry, options: Omit<LiveOptions, 'onSettled'>): Settled 
   const { moment, thresholds } = whole
   const view = viewOf(whole, options.nowMs())
   const events = observations.length > 0 ? eventsBetween(told, moment, thresholds, earlier) : []
-  Object.assign(entry, { pending: [], changed: false, isAnswered: observations.length > 0, settledAtMs: moment.atMs, earlier: remember(earlier, moment, thresholds), view, told: observations.length > 0 ? moment : told } satisfies Partial<Entry>)
+  Object.assign(entry, {
+    pending: [],
+    changed: false,
+    isAnswered: observations.length > 0,
+    settledAtMs: moment.atMs,
+    earlier: remember(earlier, moment, thresholds),
+    view,
+    told: observations.length > 0 ? moment : told,
+  } satisfies Partial<Entry>)
   return { moment, observations, events, changed, derivation: view.derivation }
 }
 
 /** Time alone changes nothing of a cluster without issues until an answer grows stale. */
 function isCalm({ moment, derivation: { state, issues }, thresholds }: ClusterView, nowMs: number): boolean {
-  return state === 'quorate' && issues.length === 0 && moment.observations.every((each) => nowMs + 2 * RENEW_CALM_AFTER_MS - each.atMs < thresholds.staleAfterMs)
+  return (
+    state === 'quorate' &&
+    issues.length === 0 &&
+    moment.observations.every((each) => nowMs + 2 * RENEW_CALM_AFTER_MS - each.atMs < thresholds.staleAfterMs)
+  )
 }
 
 function isDue({ view, isAnswered, settledAtMs }: Entry, nowMs: number): boolean {
   if (view === null) return true
   const isRarelyAsked = view.thresholds.staleAfterMs > 3 * RENEW_CALM_AFTER_MS
-  return Math.abs(nowMs - settledAtMs) >= (isCalm(view, nowMs) ? RENEW_CALM_AFTER_MS : isAnswered === true || isRarelyAsked ? RENEW_AFTER_MS : 0)
+  return (
+    Math.abs(nowMs - settledAtMs) >=
+    (isCalm(view, nowMs) ? RENEW_CALM_AFTER_MS : isAnswered === true || isRarelyAsked ? RENEW_AFTER_MS : 0)
+  )
 }
 
 /** Passes the last view on as of now. Returns false if deriving it again might give another. */
 function passesOn(entry: Entry, options: LiveOptions): boolean {
   const { view } = entry
   const { moment, thresholds } = wholeOf(entry, options)
-  if (view?.thresholds !== thresholds || !isCalm(view, options.nowMs()) || Math.abs(moment.atMs - view.moment.atMs) >= CALM_HOLDS_MS) return false
+  if (
+    view?.thresholds !== thresholds ||
+    !isCalm(view, options.nowMs()) ||
+    Math.abs(moment.atMs - view.moment.atMs) >= CALM_HOLDS_MS
+  )
+    return false
   entry.settledAtMs = moment.atMs
-  options.onSettled({ moment, observations: [], events: [], changed: false, derivation: { ...view.derivation, atMs: moment.atMs } })
+  options.onSettled({
+    moment,
+    observations: [],
+    events: [],
+    changed: false,
+    derivation: { ...view.derivation, atMs: moment.atMs },
+  })
   return true
 }
 
-function expectMembers(entry: Entry, zones: ReadonlyMap<string, string> | undefined, members = entry.members ?? []): void {
+function expectMembers(
+  entry: Entry,
+  zones: ReadonlyMap<string, string> | undefined,
+  members = entry.members ?? [],
+): void {
   const ids = new Set(members.map((member) => member.id))
   const expected = members.map((member) => {
     const domain = zones?.get(member.id)
@@ -110,24 +170,49 @@ function expectMembers(entry: Entry, zones: ReadonlyMap<string, string> | undefi
   })
   entry.members = members
   // A member that is not expected and has not spoken as itself lately would be shown forever.
-  entry.moment = { ...entry.moment, expected, observations: entry.moment.observations.filter((each) => each.reachability === 'ok' || ids.has(each.nodeId)) }
+  entry.moment = {
+    ...entry.moment,
+    expected,
+    observations: entry.moment.observations.filter((each) => each.reachability === 'ok' || ids.has(each.nodeId)),
+  }
 }
 
 /** A member has begun or ceased to answer, or follows another leader. */
 function isUrgentNews({ observations }: ClusterMoment, { nodeId, reachability, groups }: NodeObservation): boolean {
   const before = observations.find((each) => each.nodeId === nodeId)
-  return before !== undefined && (before.reachability !== reachability || diff(before.groups[0]?.leaderId, groups[0]?.leaderId) !== undefined)
+  return (
+    before !== undefined &&
+    (before.reachability !== reachability || diff(before.groups[0]?.leaderId, groups[0]?.leaderId) !== undefined)
+  )
 }
 
-/** If the clock was set back, old observations would pass for the newest and never grow stale. So they move back with it, and other times are forgotten. */
+/**
+ * If the clock was set back, old observations would pass for the newest and never grow stale. So they move back with
+ * it, and other times are forgotten.
+ */
 function followClock(entry: Entry, nowMs: number): void {
-  const { moment, earlier: { words, lost, everLed, linked, groupId, census, vitals } } = entry
+  const {
+    moment,
+    earlier: { words, lost, everLed, linked, groupId, census, vitals },
+  } = entry
   const backMs = moment.atMs - nowMs
   if (backMs <= AHEAD_MS_MAX) return
-  const movedBack = <Dated extends { readonly atMs: number }>(dated: Dated): Dated => ({ ...dated, atMs: dated.atMs - backMs })
+  const movedBack = <Dated extends { readonly atMs: number }>(dated: Dated): Dated => ({
+    ...dated,
+    atMs: dated.atMs - backMs,
+  })
   entry.moment = { ...movedBack(moment), observations: moment.observations.map(movedBack) }
   entry.pending = entry.pending.map(movedBack)
-  entry.earlier = { ...NOTHING_EARLIER, words, lost, everLed, linked, groupId, census, vitals: { ...NOTHING_EARLIER.vitals, answers: vitals.answers } }
+  entry.earlier = {
+    ...NOTHING_EARLIER,
+    words,
+    lost,
+    everLed,
+    linked,
+    groupId,
+    census,
+    vitals: { ...NOTHING_EARLIER.vitals, answers: vitals.answers },
+  }
 }
 
 function hear(entry: Entry, observation: NodeObservation): void {
@@ -136,7 +221,11 @@ function hear(entry: Entry, observation: NodeObservation): void {
 }
 
 /** Derives from observations of the past, given oldest first, what would have followed from them live. */
-export function createReplay(clusterId: string, expected: readonly ExpectedMember[], thresholds: Thresholds): (observation: NodeObservation) => Settled {
+export function createReplay(
+  clusterId: string,
+  expected: readonly ExpectedMember[],
+  thresholds: Thresholds,
+): (observation: NodeObservation) => Settled {
   const entry = unheard(clusterId, 0)
   entry.moment = { ...entry.moment, expected }
   return (observation) => {
@@ -157,7 +246,8 @@ export function createLive(options: LiveOptions) {
     entries.set(clusterId, entry)
     return entry
   }
-  const wholeNow = (clusterId: string): WholeMoment => wholeOf(entries.get(clusterId) ?? unheard(clusterId, options.nowMs()), options)
+  const wholeNow = (clusterId: string): WholeMoment =>
+    wholeOf(entries.get(clusterId) ?? unheard(clusterId, options.nowMs()), options)
   const tell = (entry: Entry): void => {
     const before = entry.view
     const settled = settle(entry, options)
@@ -178,8 +268,10 @@ export function createLive(options: LiveOptions) {
       if (closed || (isSilence && options.delayMs() >= AGENT_LIMITS.observeTimeoutMs)) return
       const entry = entryOf(observation.clusterId)
       followClock(entry, options.nowMs())
-      // Every answer counts: it may be the only proof of what was committed. So it is derived from before it is replaced.
-      if (entry.pending.some(({ nodeId, reachability }) => nodeId === observation.nodeId && reachability === 'ok')) tell(entry)
+      // Every answer counts: it may be the only proof of what was committed. So it is derived from before it is
+      // replaced.
+      if (entry.pending.some(({ nodeId, reachability }) => nodeId === observation.nodeId && reachability === 'ok'))
+        tell(entry)
       soon(entry, isUrgentNews(entry.moment, observation))
       hear(entry, observation)
     },
@@ -212,7 +304,8 @@ export function createLive(options: LiveOptions) {
     /** Time passed: what nobody renewed gets older. */
     tick: (): void => {
       for (const entry of entries.values()) followClock(entry, options.nowMs())
-      for (const entry of entries.values()) if (!batches.has(entry) && isDue(entry, options.nowMs()) && !passesOn(entry, options)) tell(entry)
+      for (const entry of entries.values())
+        if (!batches.has(entry) && isDue(entry, options.nowMs()) && !passesOn(entry, options)) tell(entry)
     },
     /** The next moment of each cluster is compared with nothing: what lies between was not seen. */
     forgetBefore: (): void => {

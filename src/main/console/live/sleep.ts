@@ -1,6 +1,6 @@
 /**
- * Notices that this process did not run for a while: the machine slept or is overloaded, the process was stopped, or the event loop was
- * blocked. What was not observed meanwhile is a gap, not a failure.
+ * Notices that this process did not run for a while: the machine slept or is overloaded, the process was stopped, or
+ * the event loop was blocked. What was not observed meanwhile is a gap, not a failure.
  */
 export const SLEEP_LIMITS = {
   beatMs: 500,
@@ -28,7 +28,8 @@ export function watchForSleep(options: SleepOptions) {
   const timer = setInterval(() => {
     const nowMs = options.nowMs()
     const byMs = lateBy(nowMs)
-    if (byMs >= SLEEP_LIMITS.noticedMs && (byMs >= late.byMs || nowMs >= late.untilMs)) late = { byMs, untilMs: nowMs + SLEEP_LIMITS.catchUpMs }
+    if (byMs >= SLEEP_LIMITS.noticedMs && (byMs >= late.byMs || nowMs >= late.untilMs))
+      late = { byMs, untilMs: nowMs + SLEEP_LIMITS.catchUpMs }
     if (nowMs - lastMs > SLEEP_LIMITS.beatMs + SLEEP_LIMITS.lateMs) options.onGap(lastMs, nowMs)
     lastMs = nowMs
     options.onBeat()

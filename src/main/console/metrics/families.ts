@@ -1,8 +1,27 @@
 /** The metrics of Quorate, as a table. What is unknown or stale is left out. Pure. */
 import type { ClusterInfo, ClusterView } from '../../../contract/clusters'
 import type { AlertState } from '../../../contract/health'
-import { isUnknown, knownOr, VITAL_NAMES, type Measured, type NodeObservation, type VitalName } from '../../../core/observation'
-import { asOf, isMoveOver, isSagaOver, WORST_FIRST, type ClusterDerivation, type FollowerLag, type GroupBrief, type GroupDerivation, type GroupTotals, type ShardGroup, type ShardsDerivation } from '../../../core/observe'
+import {
+  isUnknown,
+  knownOr,
+  VITAL_NAMES,
+  type Measured,
+  type NodeObservation,
+  type VitalName,
+} from '../../../core/observation'
+import {
+  asOf,
+  isMoveOver,
+  isSagaOver,
+  WORST_FIRST,
+  type ClusterDerivation,
+  type FollowerLag,
+  type GroupBrief,
+  type GroupDerivation,
+  type GroupTotals,
+  type ShardGroup,
+  type ShardsDerivation,
+} from '../../../core/observe'
 import type { Family, Labels, Line } from './text'
 
 export interface Scraped {
@@ -16,7 +35,8 @@ export interface Scraped {
 export const GROUPS_MAX = 10
 
 type Value = Line[1]
-type Group = Pick<GroupDerivation, 'groupId' | 'leader' | 'fence' | 'margin' | 'positions' | 'lag'> & Pick<ClusterDerivation, 'state'>
+type Group = Pick<GroupDerivation, 'groupId' | 'leader' | 'fence' | 'margin' | 'positions' | 'lag'> &
+  Pick<ClusterDerivation, 'state'>
 
 interface Cluster extends Pick<Scraped, 'info' | 'alerts'> {
   readonly state: ClusterDerivation['state']
@@ -33,47 +53,103 @@ function clusterOf({ info, view, alerts }: Scraped, nowMs: number): Cluster {
   const now = derivation?.state === 'behind' ? null : derivation
   const staleAfterMs = view?.thresholds.staleAfterMs ?? 0
   const asked = now === null ? [] : (view?.moment.observations ?? []).filter(({ atMs }) => nowMs - atMs <= staleAfterMs)
-  const withPositions = (brief: GroupBrief): Group =>
-    ({ ...brief, positions: asked.flatMap(({ nodeId, name, groups }) => groups.filter(({ groupId }) => groupId === brief.groupId).map(({ log }) => ({ nodeId, name, ...log }))) })
-  const groups = now === null ? [] : now.totals === undefined ? [{ ...now, groupId: '' }] : now.groups.slice(0, GROUPS_MAX).map(withPositions)
-  return { info, alerts, state: derivation?.state ?? 'unknown', now, groups, asked: new Map(asked.map((each) => [each.nodeId, each])), staleAfterMs }
+  const withPositions = (brief: GroupBrief): Group => ({
+    ...brief,
+    positions: asked.flatMap(({ nodeId, name, groups }) =>
+      groups.filter(({ groupId }) => groupId === brief.groupId).map(({ log }) => ({ nodeId, name, ...log })),
+    ),
+  })
+  const groups =
+    now === null
+      ? []
+      : now.totals === undefined
+        ? [{ ...now, groupId: '' }]
+        : now.groups.slice(0, GROUPS_MAX).map(withPositions)
+  return {
+    info,
+    alerts,
+    state: derivation?.state ?? 'unknown',
+    now,
+    groups,
+    asked: new Map(asked.map((each) => [each.nodeId, each])),
+    staleAfterMs,
+  }
 }
 
-const memberLabels = ({ nodeId, name }: Pick<NodeObservation, 'nodeId' | 'name'>): Labels => ({ member: name, member_id: nodeId })
+const memberLabels = ({ nodeId, name }: Pick<NodeObservation, 'nodeId' | 'name'>): Labels => ({
+  member: name,
+  member_id: nodeId,
+})
 const answers = ({ asked }: Cluster, nodeId: string): boolean => asked.get(nodeId)?.reachability === 'ok'
 const inSeconds = (ms: Measured<number> | undefined): Value => (typeof ms === 'number' ? ms / 1_000 : null)
-const oneOf = (label: string, all: readonly string[], chosen: string): Line[] => all.map((each) => [{ [label]: each }, each === chosen])
-const under = (labels: Labels, lines: readonly Line[]): Line[] => lines.map(([own, value]) => [{ ...labels, ...own }, value])
-const isHeard = ({ state }: Pick<Cluster, 'state'>): boolean => state === 'quorate' || state === 'at-risk' || state === 'no-quorum'
+const oneOf = (label: string, all: readonly string[], chosen: string): Line[] =>
+  all.map((each) => [{ [label]: each }, each === chosen])
+const under = (labels: Labels, lines: readonly Line[]): Line[] =>
+  lines.map(([own, value]) => [{ ...labels, ...own }, value])
+const isHeard = ({ state }: Pick<Cluster, 'state'>): boolean =>
+  state === 'quorate' || state === 'at-risk' || state === 'no-quorum'
 
 type Read = (cluster: Cluster) => readonly Line[]
 
-const ofCluster = (read: (now: ClusterDerivation) => Value): Read => ({ now }) => (now === null ? [] : [[{}, read(now)]])
-const ofGroups = (read: (group: Group, cluster: Cluster) => readonly Line[]): Read => (cluster) => cluster.groups.flatMap((group) => under({ group: group.groupId }, read(group, cluster)))
-const ofMembers = (read: (said: NodeObservation) => Value): Read => ({ asked }) =>
-  [...asked.values()].flatMap((said): Line[] => (said.reachability === 'ok' ? [[memberLabels(said), read(said)]] : []))
+const ofCluster =
+  (read: (now: ClusterDerivation) => Value): Read =>
+  ({ now }) =>
+    now === null ? [] : [[{}, read(now)]]
+const ofGroups =
+  (read: (group: Group, cluster: Cluster) => readonly Line[]): Read =>
+  (cluster) =>
+    cluster.groups.flatMap((group) => under({ group: group.groupId }, read(group, cluster)))
+const ofMembers =
+  (read: (said: NodeObservation) => Value): Read =>
+  ({ asked }) =>
+    [...asked.values()].flatMap((said): Line[] =>
+      said.reachability === 'ok' ? [[memberLabels(said), read(said)]] : [],
+    )
 
-const ofShares = (read: (share: GroupTotals['members'][number]) => Value): Read => (cluster) => ofMembers(({ nodeId }) => {
-  const share = cluster.now?.totals?.members.find((each) => each.nodeId === nodeId)
-  return share && read(share)
-})(cluster)
+const ofShares =
+  (read: (share: GroupTotals['members'][number]) => Value): Read =>
+  (cluster) =>
+    ofMembers(({ nodeId }) => {
+      const share = cluster.now?.totals?.members.find((each) => each.nodeId === nodeId)
+      return share && read(share)
+    })(cluster)
 
-const ofShards = (read: (shards: ShardsDerivation) => readonly Line[]): Read => ({ now }) => (now?.shards === undefined || now.shards.isStale ? [] : read(now.shards))
-const ofShardGroups = (read: (group: ShardGroup) => Value): Read => ofShards(({ groups }) => groups.map((group) => [{ group: String(group.id) }, read(group)]))
+const ofShards =
+  (read: (shards: ShardsDerivation) => readonly Line[]): Read =>
+  ({ now }) =>
+    now?.shards === undefined || now.shards.isStale ? [] : read(now.shards)
+const ofShardGroups = (read: (group: ShardGroup) => Value): Read =>
+  ofShards(({ groups }) => groups.map((group) => [{ group: String(group.id) }, read(group)]))
 
 /** Of a silent follower its leader repeats what it knew last. */
-const ofLag = (read: (lag: FollowerLag) => Value): Read => ofGroups(({ lag }, cluster) =>
-  lag.filter(({ by, silentForMs }) => answers(cluster, by) && knownOr(silentForMs, 0) <= cluster.staleAfterMs).map((each) => [{ ...memberLabels(each), stage: each.stage }, read(each)]))
+const ofLag = (read: (lag: FollowerLag) => Value): Read =>
+  ofGroups(({ lag }, cluster) =>
+    lag
+      .filter(({ by, silentForMs }) => answers(cluster, by) && knownOr(silentForMs, 0) <= cluster.staleAfterMs)
+      .map((each) => [{ ...memberLabels(each), stage: each.stage }, read(each)]),
+  )
 
-const ofPositions = (unit: 'entries' | 'bytes'): Read => ofGroups(({ positions }, cluster) => positions.filter(({ nodeId }) => answers(cluster, nodeId)).flatMap((each) =>
-  (['last', 'persisted', 'committed', 'applied'] as const).map((stage): Line => {
-    const position = each[stage]
-    return [{ ...memberLabels(each), stage }, isUnknown(position) || position.unit !== unit ? null : position.value]
-  })))
+const ofPositions = (unit: 'entries' | 'bytes'): Read =>
+  ofGroups(({ positions }, cluster) =>
+    positions
+      .filter(({ nodeId }) => answers(cluster, nodeId))
+      .flatMap((each) =>
+        (['last', 'persisted', 'committed', 'applied'] as const).map((stage): Line => {
+          const position = each[stage]
+          return [
+            { ...memberLabels(each), stage },
+            isUnknown(position) || position.unit !== unit ? null : position.value,
+          ]
+        }),
+      ),
+  )
 
 function alertLines({ alerts }: Cluster): Line[] {
   const firing = alerts.filter(({ phase }) => phase === 'firing')
-  return firing.map(({ code, severity }) => [{ rule: code, severity }, firing.filter((each) => each.code === code && each.severity === severity).length])
+  return firing.map(({ code, severity }) => [
+    { rule: code, severity },
+    firing.filter((each) => each.code === code && each.severity === severity).length,
+  ])
 }
 
 /** A name that ends in `_seconds` is of a vital in milliseconds. */
@@ -89,39 +165,129 @@ const OF_VITALS: Readonly<Record<VitalName, readonly [name: string, help: string
   'leader-changes-per-hour': ['leader_changes_per_hour', 'Changes of the leader that it saw in the last hour.'],
   'memory-bytes': ['memory_bytes', 'The memory that its process uses.'],
   'open-files': ['open_files', 'The files that its process has open.'],
-  'clock-offset-ms': ['clock_offset_seconds', 'How far its clock is at least ahead of that of the console; negative if behind.'],
+  'clock-offset-ms': [
+    'clock_offset_seconds',
+    'How far its clock is at least ahead of that of the console; negative if behind.',
+  ],
   'certificate-ends-at': ['certificate_end_timestamp_seconds', 'When its certificate expires.'],
   'snapshot-taken-at': ['snapshot_timestamp_seconds', 'When it took its last snapshot.'],
 }
 
 const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
-  ['cluster_info', 'A cluster of this console.', ({ info }) => [[{ cluster_id: info.id, kind: info.kind, engine: info.engine }, 1]]],
+  [
+    'cluster_info',
+    'A cluster of this console.',
+    ({ info }) => [[{ cluster_id: info.id, kind: info.kind, engine: info.engine }, 1]],
+  ],
   ['cluster_state', '1 for the state that the cluster is in.', ({ state }) => oneOf('state', WORST_FIRST, state)],
-  ['cluster_need', '1 for the attention that the cluster needs.', ({ now }) => (now === null ? [] : oneOf('need', ['needs-you', 'watch', 'well'], now.need))],
-  ['cluster_has_quorum', '1 if the cluster has a quorum, 0 if it has lost it. Of several groups the worst counts.', ofCluster((now) => (isHeard(now) ? now.state !== 'no-quorum' : null))],
-  ['cluster_writes', '1 for what is known of writes.', ({ now }) => (now === null ? [] : oneOf('writes', ['accepted', 'partial', 'refused', 'unknown'], now.writes))],
-  ['cluster_can_lose_members', 'How many more voters may fail before writes stop; negative if they have. Of several groups the worst counts.', ofCluster(({ margin }) => margin.canLose)],
-  ['cluster_groups', 'How many groups of each kind the cluster has, if it has several.', ({ now }) => now?.totals?.kinds.map(({ kind, total }) => [{ kind }, total]) ?? []],
-  ['cluster_ailing_groups', 'How many groups are in each condition. A group can be in several.', ({ now }) => Object.entries(now?.totals?.conditions ?? {}).map(([condition, count]) => [{ condition }, count])],
+  [
+    'cluster_need',
+    '1 for the attention that the cluster needs.',
+    ({ now }) => (now === null ? [] : oneOf('need', ['needs-you', 'watch', 'well'], now.need)),
+  ],
+  [
+    'cluster_has_quorum',
+    '1 if the cluster has a quorum, 0 if it has lost it. Of several groups the worst counts.',
+    ofCluster((now) => (isHeard(now) ? now.state !== 'no-quorum' : null)),
+  ],
+  [
+    'cluster_writes',
+    '1 for what is known of writes.',
+    ({ now }) => (now === null ? [] : oneOf('writes', ['accepted', 'partial', 'refused', 'unknown'], now.writes)),
+  ],
+  [
+    'cluster_can_lose_members',
+    'How many more voters may fail before writes stop; negative if they have. Of several groups the worst counts.',
+    ofCluster(({ margin }) => margin.canLose),
+  ],
+  [
+    'cluster_groups',
+    'How many groups of each kind the cluster has, if it has several.',
+    ({ now }) => now?.totals?.kinds.map(({ kind, total }) => [{ kind }, total]) ?? [],
+  ],
+  [
+    'cluster_ailing_groups',
+    'How many groups are in each condition. A group can be in several.',
+    ({ now }) => Object.entries(now?.totals?.conditions ?? {}).map(([condition, count]) => [{ condition }, count]),
+  ],
   ['cluster_alerts_firing', 'How many alerts of a rule fire, silenced ones included.', alertLines],
-  ['cluster_moving_slots', 'How many slots of a sharded cluster move, or wait for their move.', ofShards(({ moves }) => [[{}, moves.reduce((sum, move) => sum + (isMoveOver(move) ? 0 : move.slotCount), 0)]])],
-  ['cluster_transactions_in_doubt', 'How many transactions at least hold keys and wait for their outcome.', ofShards(({ inDoubtCount }) => [[{}, inDoubtCount]])],
-  ['cluster_unfinished_sagas', 'How many sagas at least run or turn back.', ofShards(({ sagas, sagasLeftOut }) => [[{}, sagas.filter((saga) => !isSagaOver(saga)).length + sagasLeftOut.unfinished]])],
+  [
+    'cluster_moving_slots',
+    'How many slots of a sharded cluster move, or wait for their move.',
+    ofShards(({ moves }) => [[{}, moves.reduce((sum, move) => sum + (isMoveOver(move) ? 0 : move.slotCount), 0)]]),
+  ],
+  [
+    'cluster_transactions_in_doubt',
+    'How many transactions at least hold keys and wait for their outcome.',
+    ofShards(({ inDoubtCount }) => [[{}, inDoubtCount]]),
+  ],
+  [
+    'cluster_unfinished_sagas',
+    'How many sagas at least run or turn back.',
+    ofShards(({ sagas, sagasLeftOut }) => [
+      [{}, sagas.filter((saga) => !isSagaOver(saga)).length + sagasLeftOut.unfinished],
+    ]),
+  ],
   ['group_slots', 'How many slots a group of a sharded cluster owns.', ofShardGroups(({ slotCount }) => slotCount)],
   ['group_keys', 'How many keys a group of a sharded cluster holds.', ofShardGroups(({ keys }) => keys)],
-  ['group_data_bytes', 'The size of the keys and values of a group of a sharded cluster.', ofShardGroups(({ bytes }) => bytes)],
-  ['group_can_lose_members', 'How many more voters of the group may fail before its writes stop.', ofGroups(({ margin }) => [[{}, margin.canLose]])],
+  [
+    'group_data_bytes',
+    'The size of the keys and values of a group of a sharded cluster.',
+    ofShardGroups(({ bytes }) => bytes),
+  ],
+  [
+    'group_can_lose_members',
+    'How many more voters of the group may fail before its writes stop.',
+    ofGroups(({ margin }) => [[{}, margin.canLose]]),
+  ],
   ['group_voters', 'How many members vote.', ofGroups(({ margin }) => [[{}, margin.voters || null]])],
-  ['group_voters_agreeing', 'How many voters answer, and agree on the leader and the epoch.', ofGroups((group) => [[{}, isHeard(group) ? group.margin.agreeing : null]])],
-  ['group_voters_needed', 'How many voters a decision takes.', ofGroups(({ margin }) => [[{}, margin.answering > 0 ? margin.needed : null]])],
-  ['group_epoch', 'The term, timeline or epoch of the group.', ofGroups(({ fence }, cluster) => [[{}, isUnknown(fence) || !answers(cluster, fence.by) ? null : fence.value.value]])],
-  ['member_up', '1 if the member answered when it was asked last, else 0.', ({ asked }) => [...asked.values()].map((said) => [memberLabels(said), said.reachability === 'ok'])],
-  ['member_info', 'A member that answers, and its version.', ({ asked }) =>
-    [...asked.values()].filter(({ reachability }) => reachability === 'ok').map((said) => [{ ...memberLabels(said), version: knownOr(said.version, '') }, 1])],
-  ['member_leads', '1 for the member that a quorum follows, 0 for the other members that answer.', ofGroups(({ leader, positions }, cluster) =>
-    (isUnknown(leader) ? [] : positions.filter(({ nodeId }) => answers(cluster, nodeId)).map((each) => [memberLabels(each), each.nodeId === leader.value])))],
+  [
+    'group_voters_agreeing',
+    'How many voters answer, and agree on the leader and the epoch.',
+    ofGroups((group) => [[{}, isHeard(group) ? group.margin.agreeing : null]]),
+  ],
+  [
+    'group_voters_needed',
+    'How many voters a decision takes.',
+    ofGroups(({ margin }) => [[{}, margin.answering > 0 ? margin.needed : null]]),
+  ],
+  [
+    'group_epoch',
+    'The term, timeline or epoch of the group.',
+    ofGroups(({ fence }, cluster) => [
+      [{}, isUnknown(fence) || !answers(cluster, fence.by) ? null : fence.value.value],
+    ]),
+  ],
+  [
+    'member_up',
+    '1 if the member answered when it was asked last, else 0.',
+    ({ asked }) => [...asked.values()].map((said) => [memberLabels(said), said.reachability === 'ok']),
+  ],
+  [
+    'member_info',
+    'A member that answers, and its version.',
+    ({ asked }) =>
+      [...asked.values()]
+        .filter(({ reachability }) => reachability === 'ok')
+        .map((said) => [{ ...memberLabels(said), version: knownOr(said.version, '') }, 1]),
+  ],
+  [
+    'member_leads',
+    '1 for the member that a quorum follows, 0 for the other members that answer.',
+    ofGroups(({ leader, positions }, cluster) =>
+      isUnknown(leader)
+        ? []
+        : positions
+            .filter(({ nodeId }) => answers(cluster, nodeId))
+            .map((each) => [memberLabels(each), each.nodeId === leader.value]),
+    ),
+  ],
   ['member_leading_groups', 'How many groups it leads, if the cluster has several.', ofShares(({ leads }) => leads)],
-  ['member_needed_by_groups', 'How many groups would stop, or stay stopped, without it.', ofShares(({ neededBy }) => neededBy)],
+  [
+    'member_needed_by_groups',
+    'How many groups would stop, or stay stopped, without it.',
+    ofShares(({ neededBy }) => neededBy),
+  ],
   ['member_position_entries', 'How far its log reaches, by its own word.', ofPositions('entries')],
   ['member_position_bytes', 'How far its log reaches, by its own word.', ofPositions('bytes')],
   ['member_lag_entries', 'How far it is behind.', ofLag(({ entries }) => entries)],
@@ -130,11 +296,21 @@ const TABLE: readonly (readonly [name: string, help: string, read: Read])[] = [
   ['member_answer_seconds', 'How long its last answer took.', ofMembers(({ rttMs }) => inSeconds(rttMs))],
   ['member_storage_bytes', 'The size of its data.', ofMembers(({ storage }) => storage.usedBytes)],
   ['member_storage_quota_bytes', 'The size that its data may reach.', ofMembers(({ storage }) => storage.quotaBytes)],
-  ['member_engine_metric', 'A metric that its engine declares. Durations are in milliseconds, and shares run from 0 to 1.', ({ asked }) =>
-    [...asked.values()].flatMap((said) => Object.entries(said.metrics ?? {}).map(([metric, value]): Line => [{ ...memberLabels(said), metric }, value]))],
+  [
+    'member_engine_metric',
+    'A metric that its engine declares. Durations are in milliseconds, and shares run from 0 to 1.',
+    ({ asked }) =>
+      [...asked.values()].flatMap((said) =>
+        Object.entries(said.metrics ?? {}).map(([metric, value]): Line => [{ ...memberLabels(said), metric }, value]),
+      ),
+  ],
   ...VITAL_NAMES.map((vital) => {
     const [name, help] = OF_VITALS[vital]
-    return [`member_${name}`, help, ofMembers(({ vitals }) => (name.endsWith('_seconds') ? inSeconds(vitals?.[vital]) : vitals?.[vital]))] as const
+    return [
+      `member_${name}`,
+      help,
+      ofMembers(({ vitals }) => (name.endsWith('_seconds') ? inSeconds(vitals?.[vital]) : vitals?.[vital])),
+    ] as const
   }),
 ]
 
@@ -142,6 +318,10 @@ export function familiesOf(scraped: readonly Scraped[], version: string, nowMs: 
   const clusters = scraped.map((each) => clusterOf(each, nowMs))
   return [
     { name: 'quorate_build_info', help: 'The version of Quorate.', lines: [[{ version }, 1]] },
-    ...TABLE.map(([name, help, read]) => ({ name: `quorate_${name}`, help, lines: clusters.flatMap((cluster) => under({ cluster: cluster.info.name }, read(cluster))) })),
+    ...TABLE.map(([name, help, read]) => ({
+      name: `quorate_${name}`,
+      help,
+      lines: clusters.flatMap((cluster) => under({ cluster: cluster.info.name }, read(cluster))),
+    })),
   ]
 }

@@ -23,7 +23,10 @@ export interface MetricsPorts {
   readonly viewOf: (clusterId: string) => Scraped['view']
   readonly alertsOf: (clusterId: string) => Scraped['alerts']
   readonly portOwner: (port: number) => Promise<string | null>
-  readonly notices: { raise(id: string, severity: 'warning', key: string, parameters: Readonly<Record<string, string>>): void; withdraw(id: string): void }
+  readonly notices: {
+    raise(id: string, severity: 'warning', key: string, parameters: Readonly<Record<string, string>>): void
+    withdraw(id: string): void
+  }
 }
 
 const NOTICE = 'notice.metrics-port'
@@ -32,8 +35,21 @@ const TOKEN = /^[\w-]{43}$/
 /** Prometheus may be told to add parameters. */
 export const asksForMetrics = ({ url = '' }: IncomingMessage): boolean => url.split('?')[0] === METRICS_PATH
 
-function reply(response: ServerResponse, status: number, text: string, headers: Readonly<Record<string, string>> = {}): void {
-  response.writeHead(status, { 'Content-Type': 'text/plain; charset=utf-8', 'Content-Length': Buffer.byteLength(text), 'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff', ...headers }).end(text)
+function reply(
+  response: ServerResponse,
+  status: number,
+  text: string,
+  headers: Readonly<Record<string, string>> = {},
+): void {
+  response
+    .writeHead(status, {
+      'Content-Type': 'text/plain; charset=utf-8',
+      'Content-Length': Buffer.byteLength(text),
+      'Cache-Control': 'no-store',
+      'X-Content-Type-Options': 'nosniff',
+      ...headers,
+    })
+    .end(text)
 }
 
 /** Null if the file is missing, or holds something that is easier to guess than a token. */
@@ -75,11 +91,18 @@ export class Metrics {
   readonly answer = ({ method, headers }: IncomingMessage, response: ServerResponse): void => {
     const given = /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? ''
     if (this.#token === null || !sameToken(given, this.#token)) {
-      return reply(response, 401, 'Send the token of the file metrics-token as a bearer token.\n', { 'WWW-Authenticate': 'Bearer realm="Quorate metrics"' })
+      return reply(response, 401, 'Send the token of the file metrics-token as a bearer token.\n', {
+        'WWW-Authenticate': 'Bearer realm="Quorate metrics"',
+      })
     }
-    if (method !== 'GET' && method !== 'HEAD') return reply(response, 405, 'Only GET and HEAD are answered.\n', { Allow: 'GET, HEAD' })
+    if (method !== 'GET' && method !== 'HEAD')
+      return reply(response, 405, 'Only GET and HEAD are answered.\n', { Allow: 'GET, HEAD' })
     const { clusters, viewOf, alertsOf, version, nowMs } = this.#ports
-    const families = familiesOf(clusters().map((info) => ({ info, view: viewOf(info.id), alerts: alertsOf(info.id) })), version, nowMs())
+    const families = familiesOf(
+      clusters().map((info) => ({ info, view: viewOf(info.id), alerts: alertsOf(info.id) })),
+      version,
+      nowMs(),
+    )
     const format = formatFor(headers.accept)
     reply(response, 200, exposition(families, format), { 'Content-Type': CONTENT_TYPES[format] })
   }
@@ -92,9 +115,13 @@ export class Metrics {
     this.#changing = this.#changing.then(async () => {
       this.#open?.listening.server.close().closeAllConnections()
       this.#open = null
-      this.#failure = wanted && await this.#listen(wanted)
+      this.#failure = wanted && (await this.#listen(wanted))
       if (wanted === null || this.#failure === null) this.#ports.notices.withdraw(NOTICE)
-      else this.#ports.notices.raise(NOTICE, 'warning', NOTICE, { address: `${wanted.host}:${wanted.port}`, reason: this.#failure.message })
+      else
+        this.#ports.notices.raise(NOTICE, 'warning', NOTICE, {
+          address: `${wanted.host}:${wanted.port}`,
+          reason: this.#failure.message,
+        })
     })
   }
 
@@ -109,7 +136,12 @@ export class Metrics {
     const listening = await listen(host, port)
     if (listening instanceof Error) {
       const hint = 'Choose another port.'
-      if (listening.code !== 'EADDRINUSE') return { code: 'internal', message: `Port ${port} cannot be opened (${listening.code ?? listening.message}).`, hint }
+      if (listening.code !== 'EADDRINUSE')
+        return {
+          code: 'internal',
+          message: `Port ${port} cannot be opened (${listening.code ?? listening.message}).`,
+          hint,
+        }
       const owner = await this.#ports.portOwner(port)
       return { code: 'port-in-use', message: `Port ${port} is in use${owner === null ? '' : ` by ${owner}`}.`, hint }
     }
@@ -134,6 +166,13 @@ export class Metrics {
 
   async #access(token: Result<string, 'internal'>): Promise<Result<MetricsAccess, 'internal'>> {
     await this.#changing
-    return token.ok ? ok({ token: token.value, tokenFile: this.tokenFile, address: this.#open?.address ?? null, failure: this.#failure }) : token
+    return token.ok
+      ? ok({
+          token: token.value,
+          tokenFile: this.tokenFile,
+          address: this.#open?.address ?? null,
+          failure: this.#failure,
+        })
+      : token
   }
 }

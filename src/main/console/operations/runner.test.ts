@@ -24,7 +24,10 @@ const nothing: Work = { kind: 'recover', begin: async () => ok(null) }
 /** Replaces n2 by n4, which catches up until it is told that it has. */
 function replacing(done: string[], hasCaughtUp = (): boolean => true): Work {
   return {
-    kind: 'replace', data: { by: 'n4' }, begin: async () => ok(done.push('n4 joins')), undo: async () => ok(done.push('n4 leaves')),
+    kind: 'replace',
+    data: { by: 'n4' },
+    begin: async () => ok(done.push('n4 joins')),
+    undo: async () => ok(done.push('n4 leaves')),
     steps: [
       { nodeId: 'n4', from: 'catching-up', run: async () => ok(hasCaughtUp() ? 'done' : 'catching-up') },
       { nodeId: 'n2', from: 'waiting', run: async () => ok((done.push('n2 leaves'), 'done')) },
@@ -76,7 +79,13 @@ test('where the beginning fails for good, what an earlier console had begun is t
 test.each([
   ['is cut off', () => writeFileSync(journal(), readFileSync(journal()).subarray(0, 40))],
   ['is empty', () => writeFileSync(journal(), '')],
-  ['is a folder', () => { rmSync(journal()); mkdirSync(journal()) }],
+  [
+    'is a folder',
+    () => {
+      rmSync(journal())
+      mkdirSync(journal())
+    },
+  ],
 ])('a journal that %s is told: something was interrupted', async (_how, damage) => {
   await interrupted()
   damage()

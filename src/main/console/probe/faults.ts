@@ -8,12 +8,22 @@ import type { Target } from './target'
 
 const LIMITS = {
   /** A fault lasts about this long, and so does the calm before it, unless elections need longer. */
-  spanMs: 1_500, spanElections: 5,
+  spanMs: 1_500,
+  spanElections: 5,
   /** A long probe has longer faults, not more than about this many. */
   faultsMax: 200,
-  undoTries: 3, undoPauseMs: 500,
+  undoTries: 3,
+  undoPauseMs: 500,
 } as const
-const SLOW = { kind: 'link', bothWays: true, cut: false, latencyMs: 100, jitterMs: 50, loss: 0.05, bytesPerSecondMax: null } as const
+const SLOW = {
+  kind: 'link',
+  bothWays: true,
+  cut: false,
+  latencyMs: 100,
+  jitterMs: 50,
+  loss: 0.05,
+  bytesPerSecondMax: null,
+} as const
 
 export const electionMsOf = ({ timing }: SandboxState): number => timing.tickMs * timing.electionTicks
 
@@ -27,17 +37,31 @@ export interface FaultOptions {
   readonly onFaults: (faults: readonly ProbeFault[]) => void
 }
 
-/** Returns null if the cluster has too few running members for this kind. Members that somebody else took down are left alone. */
-function draw(kind: ProbeFaultKind, { nodes }: SandboxState, aim: string | null, random: Random): { members: string[]; fault: Parameters<Target['harm']>[0] } | null {
-  const running = nodes.filter(({ state }) => state === 'running').map(({ nodeId }) => ({ nodeId, rank: nodeId === aim ? -1 : random.next() }))
-    .sort((one, other) => one.rank - other.rank).map(({ nodeId }) => nodeId)
+/**
+ * Returns null if the cluster has too few running members for this kind. Members that somebody else took down are left
+ * alone.
+ */
+function draw(
+  kind: ProbeFaultKind,
+  { nodes }: SandboxState,
+  aim: string | null,
+  random: Random,
+): { members: string[]; fault: Parameters<Target['harm']>[0] } | null {
+  const running = nodes
+    .filter(({ state }) => state === 'running')
+    .map(({ nodeId }) => ({ nodeId, rank: nodeId === aim ? -1 : random.next() }))
+    .sort((one, other) => one.rank - other.rank)
+    .map(({ nodeId }) => nodeId)
   const [first, second] = running
   if (first === undefined) return null
   if (kind === 'kill' || kind === 'pause') return { members: [first], fault: { kind, nodeId: first } }
   if (second === undefined) return null
   if (kind === 'slow') return { members: [first, second], fault: { ...SLOW, from: first, to: second } }
   const members = running.slice(0, random.integer(1, Math.ceil(running.length / 2))).sort()
-  return { members, fault: { kind, groups: [members, nodes.map(({ nodeId }) => nodeId).filter((each) => !members.includes(each))] } }
+  return {
+    members,
+    fault: { kind, groups: [members, nodes.map(({ nodeId }) => nodeId).filter((each) => !members.includes(each))] },
+  }
 }
 
 /** Returns why the fault is still in force; null if it is not. */
@@ -51,12 +75,26 @@ async function undo(target: Target, faultId: string): Promise<string | null> {
 }
 
 /** Resolves when the time is up and the last fault is undone; or earlier with the reason why a fault stays. */
-export async function makeFaults({ target, settings: { seconds, faults: kinds }, random, elapsedMs, signal, onFaults }: FaultOptions): Promise<string | null> {
+export async function makeFaults({
+  target,
+  settings: { seconds, faults: kinds },
+  random,
+  elapsedMs,
+  signal,
+  onFaults,
+}: FaultOptions): Promise<string | null> {
   const endMs = seconds * 1_000
-  const usualMs = Math.max(LIMITS.spanMs, LIMITS.spanElections * electionMsOf(target.state()), endMs / LIMITS.faultsMax / 2)
+  const usualMs = Math.max(
+    LIMITS.spanMs,
+    LIMITS.spanElections * electionMsOf(target.state()),
+    endMs / LIMITS.faultsMax / 2,
+  )
   // Even a short probe has every kind once.
   const spanMs = Math.min(usualMs, endMs / (2 * kinds.length + 1))
-  const wait = (): Promise<void> => sleep(Math.max(1, Math.min(spanMs * (0.8 + 0.4 * random.next()), endMs - elapsedMs())), undefined, { signal }).catch(() => undefined)
+  const wait = (): Promise<void> =>
+    sleep(Math.max(1, Math.min(spanMs * (0.8 + 0.4 * random.next()), endMs - elapsedMs())), undefined, {
+      signal,
+    }).catch(() => undefined)
   const hasTime = (neededMs: number): boolean => !signal.aborted && elapsedMs() + neededMs < endMs
   let made: readonly ProbeFault[] = []
   for (let turn = 0; hasTime(0); turn++) {
@@ -66,7 +104,7 @@ export async function makeFaults({ target, settings: { seconds, faults: kinds },
     // Every other round of the kinds hits the leader.
     const drawn = draw(kind, state, Math.floor(turn / kinds.length) % 2 === 0 ? target.leader() : null, random)
     const fromMs = elapsedMs()
-    const inForce = drawn && await target.harm(drawn.fault)
+    const inForce = drawn && (await target.harm(drawn.fault))
     if (!drawn || !inForce?.ok) continue
     const fault = { kind, members: drawn.members, fromMs, untilMs: null }
     onFaults([...made, fault])

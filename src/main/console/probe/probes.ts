@@ -52,24 +52,44 @@ export class Probes {
 
   async close(): Promise<void> {
     for (const run of this.runs.values()) run.cancel()
-    await Promise.race([Promise.all([...this.runs.values()].map(({ ended }) => ended)), sleep(CLOSE_TIMEOUT_MS, null, { ref: false })])
+    await Promise.race([
+      Promise.all([...this.runs.values()].map(({ ended }) => ended)),
+      sleep(CLOSE_TIMEOUT_MS, null, { ref: false }),
+    ])
   }
 
   private start({ clusterId, settings, isConfirmed }: ProbeWanted): Result<Run, ProbeRefusal> {
     const { nowMs, onStart } = this.options
     const target = this.options.target(clusterId)
-    if (target === null) return fail('not-a-sandbox', 'Quorate does not run this cluster.', 'Probe a cluster that Quorate has created.')
+    if (target === null)
+      return fail('not-a-sandbox', 'Quorate does not run this cluster.', 'Probe a cluster that Quorate has created.')
     const { phase, protocol, options, nodes, operation } = target.state()
-    if (settings.model !== 'kv' && PROTOCOLS[protocol].leaderless === true) return fail('needs-agreement', 'Transactions need agreement, which these members do not seek.', 'Probe it with the model kv.')
-    if (settings.model !== 'kv' && settings.consistency !== 'strong') return fail('level-refused', 'Transactions are probed at the level strong.', 'Choose that level, or the model kv.')
+    if (settings.model !== 'kv' && PROTOCOLS[protocol].leaderless === true)
+      return fail(
+        'needs-agreement',
+        'Transactions need agreement, which these members do not seek.',
+        'Probe it with the model kv.',
+      )
+    if (settings.model !== 'kv' && settings.consistency !== 'strong')
+      return fail(
+        'level-refused',
+        'Transactions are probed at the level strong.',
+        'Choose that level, or the model kv.',
+      )
     const offered = offersLevel(protocol, settings.consistency, options, nodes.length)
     if (!offered.ok) return offered
     if (phase !== 'running') return fail('not-running', `The cluster is ${phase}.`, 'Probe it once it runs.')
-    if (isUnderWay(operation)) return fail('wrong-state', 'The cluster is being changed.', 'Probe it once that is done.')
-    if ((this.runs.get(clusterId)?.state.phase ?? 'done') !== 'done') return fail('wrong-state', 'A probe of this cluster runs already.', 'Wait for it, or cancel it.')
+    if (isUnderWay(operation))
+      return fail('wrong-state', 'The cluster is being changed.', 'Probe it once that is done.')
+    if ((this.runs.get(clusterId)?.state.phase ?? 'done') !== 'done')
+      return fail('wrong-state', 'A probe of this cluster runs already.', 'Wait for it, or cancel it.')
     const hosts = [...new Set(nodes.flatMap(({ host }) => host ?? []))]
     if (hosts.length > 0 && settings.faults.length > 0 && !isConfirmed) {
-      return fail('needs-yes', `The probe would disturb members on ${hosts.join(', ')}.`, 'Agree with --yes, or probe with --faults none.')
+      return fail(
+        'needs-yes',
+        `The probe would disturb members on ${hosts.join(', ')}.`,
+        'Agree with --yes, or probe with --faults none.',
+      )
     }
     for (const known of this.runs.keys()) if (this.options.target(known) === null) this.runs.delete(known)
     const run = new Run(target, settings, nowMs, (state) => this.tell(state))

@@ -1,6 +1,12 @@
 /** One probe, from the start of its clients to its files. */
 import { randomBytes, randomInt } from 'node:crypto'
-import { PROBE_LIMITS, type ProbeNews, type ProbePlan, type ProbeRun, type ProbeSettings } from '../../../contract/probe'
+import {
+  PROBE_LIMITS,
+  type ProbeNews,
+  type ProbePlan,
+  type ProbeRun,
+  type ProbeSettings,
+} from '../../../contract/probe'
 import { seededRandom } from '../../../core/base'
 import { PROBE_PREFIX } from '../../../core/observation'
 import { optionsOf } from '../../../core/protocols'
@@ -10,7 +16,8 @@ import type { Clients, Target } from './target'
 const LIMITS = {
   /** For each step of the clients: to begin, to settle and clear, to judge. */
   stepTimeoutMs: 180_000,
-  patienceMsMin: 600, patienceElections: 4,
+  patienceMsMin: 600,
+  patienceElections: 4,
   ratesMax: 240,
   fileCharactersMax: 128 * 1024 * 1024,
 } as const
@@ -34,10 +41,25 @@ export class Run {
     this.nowMs = nowMs
     this.onChange = onChange
     this.state = {
-      clusterId: target.state().clusterId, settings, phase: 'starting', startedAtMs: nowMs(), elapsedMs: 0, counts: { ok: 0, failed: 0, unknown: 0 }, rates: [], faults: [],
-      isCancelled: false, trouble: null, finding: null, smallestLines: '', prefix: `${PROBE_PREFIX}${randomBytes(4).toString('hex')}/`, keysLeft: 0, files: { history: null, smallest: null },
+      clusterId: target.state().clusterId,
+      settings,
+      phase: 'starting',
+      startedAtMs: nowMs(),
+      elapsedMs: 0,
+      counts: { ok: 0, failed: 0, unknown: 0 },
+      rates: [],
+      faults: [],
+      isCancelled: false,
+      trouble: null,
+      finding: null,
+      smallestLines: '',
+      prefix: `${PROBE_PREFIX}${randomBytes(4).toString('hex')}/`,
+      keysLeft: 0,
+      files: { history: null, smallest: null },
     }
-    this.ended = this.carryOut().catch((error: unknown) => this.giveUp(String(error))).then(() => this.finish())
+    this.ended = this.carryOut()
+      .catch((error: unknown) => this.giveUp(String(error)))
+      .then(() => this.finish())
   }
 
   cancel(): void {
@@ -58,25 +80,38 @@ export class Run {
   private plan(): ProbePlan {
     const cluster = this.target.state()
     return {
-      settings: this.state.settings, prefix: this.state.prefix, holders: cluster.nodes.flatMap(({ nodeId, member }) => (member === 'witness' ? [] : [nodeId])),
+      settings: this.state.settings,
+      prefix: this.state.prefix,
+      holders: cluster.nodes.flatMap(({ nodeId, member }) => (member === 'witness' ? [] : [nodeId])),
       keepsSiblings: optionsOf(cluster.protocol, cluster.options).conflicts === 'siblings',
       patienceMs: Math.max(LIMITS.patienceMsMin, LIMITS.patienceElections * electionMsOf(cluster)),
     }
   }
 
   private async carryOut(): Promise<void> {
-    const { target, interrupted: { signal } } = this
+    const {
+      target,
+      interrupted: { signal },
+    } = this
     const started = await target.startClients(this.plan())
     if (!started.ok) return this.giveUp(started.error.message)
     this.listenTo(started.value)
     await this.until(() => this.state.phase !== 'starting')
     const beganMs = performance.now()
     const stays = await makeFaults({
-      target, settings: this.state.settings, signal, random: seededRandom(randomInt(2 ** 32)), elapsedMs: () => Math.round(performance.now() - beganMs),
+      target,
+      settings: this.state.settings,
+      signal,
+      random: seededRandom(randomInt(2 ** 32)),
+      elapsedMs: () => Math.round(performance.now() - beganMs),
       onFaults: (faults) => this.change({ faults }),
     })
     // What was recorded is judged all the same: a member that does not come back may be the sign of a bug.
-    this.change({ phase: 'settling', ...(!signal.aborted && { elapsedMs: this.state.settings.seconds * 1_000 }), trouble: this.state.trouble ?? stays })
+    this.change({
+      phase: 'settling',
+      ...(!signal.aborted && { elapsedMs: this.state.settings.seconds * 1_000 }),
+      trouble: this.state.trouble ?? stays,
+    })
     const { faults, nodes } = target.state()
     // On a busy machine, the member that was killed last is still starting.
     const isWhole = faults.length === 0 && nodes.every(({ state }) => state === 'running' || state === 'starting')
@@ -104,7 +139,10 @@ export class Run {
 
   private async until(isReached: () => boolean): Promise<void> {
     const timer = setTimeout(() => this.lose('The process of the clients does not answer.'), LIMITS.stepTimeoutMs)
-    while (!isReached() && !this.hasLostClients) await new Promise<void>((resolve) => { this.wake = resolve })
+    while (!isReached() && !this.hasLostClients)
+      await new Promise<void>((resolve) => {
+        this.wake = resolve
+      })
     clearTimeout(timer)
   }
 
@@ -118,14 +156,17 @@ export class Run {
 
   private counted({ atMs, counts }: Extract<ProbeNews, { kind: 'counted' }>): void {
     const { phase, rates, settings } = this.state
-    if (this.target.state().phase !== 'running' && !this.interrupted.signal.aborted) this.giveUp('The cluster was stopped.')
+    if (this.target.state().phase !== 'running' && !this.interrupted.signal.aborted)
+      this.giveUp('The cluster was stopped.')
     const [endMs, sinceMs] = [settings.seconds * 1_000, atMs - (rates.at(-1)?.atMs ?? 0)]
     const isDue = phase === 'running' && atMs <= endMs && sinceMs >= endMs / LIMITS.ratesMax
     this.change({
       counts,
       ...(phase === 'starting' && { phase: 'running', startedAtMs: this.nowMs() }),
       ...(phase === 'running' && { elapsedMs: Math.round(Math.min(atMs, endMs)) }),
-      ...(isDue && { rates: [...rates, { atMs, perSecond: Math.round((counts.ok - this.answeredAtLastRate) * 1_000 / sinceMs) }] }),
+      ...(isDue && {
+        rates: [...rates, { atMs, perSecond: Math.round(((counts.ok - this.answeredAtLastRate) * 1_000) / sinceMs) }],
+      }),
     })
     if (isDue) this.answeredAtLastRate = counts.ok
   }

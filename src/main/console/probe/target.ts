@@ -18,7 +18,9 @@ export interface Target {
   leader(): string | null
   startClients(plan: ProbePlan): Promise<Result<Clients>>
   /** Puts a fault in force, and returns the id that undoes it. */
-  harm(fault: Fault | { readonly kind: 'kill' | 'pause'; readonly nodeId: string }): Promise<Result<{ readonly faultId: string }>>
+  harm(
+    fault: Fault | { readonly kind: 'kill' | 'pause'; readonly nodeId: string },
+  ): Promise<Result<{ readonly faultId: string }>>
   undo(faultId: string): Promise<Result<null>>
   /** Writes a file into the folder of the cluster, and returns its path. */
   keep(file: string, text: string): Promise<Result<string>>

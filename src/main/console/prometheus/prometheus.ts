@@ -17,7 +17,9 @@ import type { Subject } from './queries'
 import { Server } from './server'
 
 /** `sealed` is null if the system keeps no secrets, and empty if there is none to keep. */
-export const sourcesSchema = v.array(v.object({ clusterId: clusterIdSchema, source: sourceSchema, sealed: v.nullable(v.string()) }))
+export const sourcesSchema = v.array(
+  v.object({ clusterId: clusterIdSchema, source: sourceSchema, sealed: v.nullable(v.string()) }),
+)
 type Kept = v.InferOutput<typeof sourcesSchema>[number]
 
 export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'nowMs'> {
@@ -30,8 +32,16 @@ export interface PrometheusPorts extends Pick<EnginesPorts, 'tunnels' | 'nowMs'>
   readonly recorded: (query: SeriesQuery) => readonly SeriesPoints[]
 }
 
-const NO_SECRET = fail('prometheus-refused', 'Quorate holds no token or password for this server.', 'Enter it in the menu of the cluster, under Prometheus.')
-const NOT_EXPORTED = fail('not-found', 'The members of this cluster export nothing that Quorate knows.', 'See docs/metrics.md for the engines that do.')
+const NO_SECRET = fail(
+  'prometheus-refused',
+  'Quorate holds no token or password for this server.',
+  'Enter it in the menu of the cluster, under Prometheus.',
+)
+const NOT_EXPORTED = fail(
+  'not-found',
+  'The members of this cluster export nothing that Quorate knows.',
+  'See docs/metrics.md for the engines that do.',
+)
 
 export class Prometheus {
   readonly #ports: PrometheusPorts
@@ -47,23 +57,29 @@ export class Prometheus {
 
   readonly handlers = {
     'prometheus.watch': (_input, sink) => {
-      const tell = (): void => sink.push({ sources: this.#ports.kept.get().map((each) => this.#named(each)), engines: ENGINES.flatMap(({ id, exported }) => (exported ? [id] : [])) })
+      const tell = (): void =>
+        sink.push({
+          sources: this.#ports.kept.get().map((each) => this.#named(each)),
+          engines: ENGINES.flatMap(({ id, exported }) => (exported ? [id] : [])),
+        })
       tell()
       this.#watchers.add(tell)
       return ok(() => void this.#watchers.delete(tell))
     },
     'prometheus.check': async ({ clusterId, source, secret }) => {
-      const [held, subject] = [secret ?? await this.#secretFor(clusterId, source), this.#subjectOf(clusterId, source)]
+      const [held, subject] = [secret ?? (await this.#secretFor(clusterId, source)), this.#subjectOf(clusterId, source)]
       if (subject === null) return NOT_EXPORTED
       if (held === null) return NO_SECRET
       const server = this.#connect(clusterId, source, held)
       return check(server, subject, this.#ports.nowMs()).finally(() => server.close())
     },
     'prometheus.set': async ({ clusterId, source, secret }) => {
-      const held = secret ?? await this.#secretFor(clusterId, source)
+      const held = secret ?? (await this.#secretFor(clusterId, source))
       if (held === null) return NO_SECRET
       const sealed = held === '' ? '' : await this.#ports.secrets.seal(held)
-      return this.#subjectOf(clusterId, source) === null ? NOT_EXPORTED : this.#keep(clusterId, { source, sealed, secret: held })
+      return this.#subjectOf(clusterId, source) === null
+        ? NOT_EXPORTED
+        : this.#keep(clusterId, { source, sealed, secret: held })
     },
     'prometheus.remove': ({ clusterId }) => this.#keep(clusterId, null),
     'prometheus.series': async (query) => {
@@ -73,7 +89,11 @@ export class Prometheus {
       const subject = kept && this.#subjectOf(clusterId, kept.source)
       if (!kept || !subject) return ok(NOTHING)
       const asked = { clusterId, metrics: ['up' as const], nodeIds: null, fromMs, toMs, pointsMax: LIMITS.tilePoints }
-      const holes = holesIn(asked, this.#ports.recorded(asked), this.#ports.viewOf(clusterId)?.thresholds.staleAfterMs ?? 0)
+      const holes = holesIn(
+        asked,
+        this.#ports.recorded(asked),
+        this.#ports.viewOf(clusterId)?.thresholds.staleAfterMs ?? 0,
+      )
       if (holes.length === 0) return ok(NOTHING)
       const secret = await this.#secretFor(clusterId, kept.source)
       if (this.#isClosed || this.#keptOf(clusterId) !== kept) return ok(NOTHING)
@@ -98,7 +118,12 @@ export class Prometheus {
   }
 
   #named({ clusterId, source, sealed }: Kept): NamedSource {
-    return { ...source, clusterId, secretHeld: sealed === '' ? 'none' : sealed !== null ? 'kept' : this.#secrets.has(clusterId) ? 'memory' : 'missing' }
+    return {
+      ...source,
+      clusterId,
+      secretHeld:
+        sealed === '' ? 'none' : sealed !== null ? 'kept' : this.#secrets.has(clusterId) ? 'memory' : 'missing',
+    }
   }
 
   #subjectOf(clusterId: string, { selector }: Source): Subject | null {
@@ -108,22 +133,41 @@ export class Prometheus {
   }
 
   #connect(clusterId: string, source: Source, secret: string): Server {
-    return new Server(source, secret, source.isThroughHost ? tunnelsTo(this.#ports.targetOf(clusterId) ?? {}, this.#ports) : null, this.#ports.nowMs)
+    return new Server(
+      source,
+      secret,
+      source.isThroughHost ? tunnelsTo(this.#ports.targetOf(clusterId) ?? {}, this.#ports) : null,
+      this.#ports.nowMs,
+    )
   }
 
   /** Null if it is lost, or was given for another server: no page can send a secret elsewhere. */
   async #secretFor(clusterId: string, { url, user, isThroughHost, ca }: Source): Promise<string | null> {
     const kept = this.#keptOf(clusterId)
     if (kept === undefined || kept.sealed === '') return ''
-    if (kept.source.url !== url || kept.source.user !== user || kept.source.isThroughHost !== isThroughHost || kept.source.ca !== ca) return null
-    const secret = this.#secrets.get(clusterId) ?? (kept.sealed === null ? null : await this.#ports.secrets.unseal(kept.sealed).catch(() => null))
+    if (
+      kept.source.url !== url ||
+      kept.source.user !== user ||
+      kept.source.isThroughHost !== isThroughHost ||
+      kept.source.ca !== ca
+    )
+      return null
+    const secret =
+      this.#secrets.get(clusterId) ??
+      (kept.sealed === null ? null : await this.#ports.secrets.unseal(kept.sealed).catch(() => null))
     if (secret !== null && this.#keptOf(clusterId) === kept) this.#secrets.set(clusterId, secret)
     return secret
   }
 
-  #keep(clusterId: string, next: (Omit<Kept, 'clusterId'> & { readonly secret: string }) | null): Result<null, 'internal'> {
+  #keep(
+    clusterId: string,
+    next: (Omit<Kept, 'clusterId'> & { readonly secret: string }) | null,
+  ): Result<null, 'internal'> {
     const { kept } = this.#ports
-    const written = kept.set([...kept.get().filter((each) => each.clusterId !== clusterId), ...(next === null ? [] : [{ clusterId, source: next.source, sealed: next.sealed }])])
+    const written = kept.set([
+      ...kept.get().filter((each) => each.clusterId !== clusterId),
+      ...(next === null ? [] : [{ clusterId, source: next.source, sealed: next.sealed }]),
+    ])
     if (!written.ok) return fail('internal', written.error.message, written.error.hint)
     this.#servers.get(clusterId)?.close()
     this.#servers.delete(clusterId)

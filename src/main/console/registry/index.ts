@@ -1,1 +1,8 @@
-export { createRegistry, detachedSchema, oldRecordsSchema, registrySchema, type Registry, type RegistryContent } from './registry'
+export {
+  createRegistry,
+  detachedSchema,
+  oldRecordsSchema,
+  registrySchema,
+  type Registry,
+  type RegistryContent,
+} from './registry'

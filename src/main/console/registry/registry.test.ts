@@ -8,7 +8,17 @@ let content: RegistryContent
 let full: boolean
 let changes: number
 let registry: Registry
-const cluster = (id: string, name = id): ClusterInfo => ({ id, name, kind: 'sandbox', isManaged: true, engine: 'Raft', critical: false, group: null, createdAtMs: 1, paused: false })
+const cluster = (id: string, name = id): ClusterInfo => ({
+  id,
+  name,
+  kind: 'sandbox',
+  isManaged: true,
+  engine: 'Raft',
+  critical: false,
+  group: null,
+  createdAtMs: 1,
+  paused: false,
+})
 const ids = (): string[] => registry.list().map((each) => each.id)
 
 beforeEach(() => {

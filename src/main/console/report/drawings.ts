@@ -25,9 +25,12 @@ interface State {
   readonly text: string
 }
 
-const clipped = (text: string, lengthMax: number): string => (text.length <= lengthMax ? text : `…${text.slice(1 - lengthMax)}`)
-const scale = ({ fromMs, toMs }: Span, left: number, right: number) => (atMs: number): number =>
-  left + (right - left) * Math.min(1, Math.max(0, (atMs - fromMs) / (toMs - fromMs)))
+const clipped = (text: string, lengthMax: number): string =>
+  text.length <= lengthMax ? text : `…${text.slice(1 - lengthMax)}`
+const scale =
+  ({ fromMs, toMs }: Span, left: number, right: number) =>
+  (atMs: number): number =>
+    left + (right - left) * Math.min(1, Math.max(0, (atMs - fromMs) / (toMs - fromMs)))
 
 function stateOf({ derivation: { topology, issues } }: Sample, id: string, { words, say }: Canvas): State {
   const node = topology.nodes.find((each) => each.id === id)
@@ -35,7 +38,10 @@ function stateOf({ derivation: { topology, issues } }: Sample, id: string, { wor
   if (node === undefined || node.stale || isUnseen) return { kind: 'unseen', text: words.unseen }
   if (node.reachability !== 'ok') return { kind: 'down', text: words.down }
   if (isUnknown(node.role)) return { kind: 'unknown', text: words.unknown }
-  return { kind: node.role === 'leader' || node.role === 'primary' ? 'leads' : 'follows', text: say({ key: `role.${node.role}`, parameters: {} }) }
+  return {
+    kind: node.role === 'leader' || node.role === 'primary' ? 'leads' : 'follows',
+    text: say({ key: `role.${node.role}`, parameters: {} }),
+  }
 }
 
 function timeAxis({ span }: Canvas, x: (atMs: number) => number, y: number, ticks: number): Markup[] {
@@ -52,7 +58,9 @@ export function lanes(samples: readonly Sample[], canvas: Canvas): Markup {
   const { words, members, span } = canvas
   const x = scale(span, LANES.left, LANES.width)
   const lane = (name: string, stateIn: (sample: Sample) => State, row: number): Markup => {
-    const states = samples.map((sample) => ({ ...stateIn(sample), atMs: sample.moment.atMs })).filter(({ text }, at, all) => text !== all[at - 1]?.text)
+    const states = samples
+      .map((sample) => ({ ...stateIn(sample), atMs: sample.moment.atMs }))
+      .filter(({ text }, at, all) => text !== all[at - 1]?.text)
     const y = row * LANES.height + 6
     return html`<text x="0" y="${y + 14}">${clipped(name, 18)}</text>${states.map(({ kind, text, atMs }, at) => {
       const width = x(states[at + 1]?.atMs ?? span.toMs) - x(atMs)
@@ -75,19 +83,32 @@ function arrow([fromX, fromY]: readonly [number, number], [toX, toY]: readonly [
 
 export function topology(sample: Sample, canvas: Canvas, label: string): Markup {
   const { members } = canvas
-  const places = new Map(members.map(({ id }, at) => {
-    const angle = (2 * Math.PI * at) / members.length
-    const reach = members.length === 1 ? 0 : 1
-    return [id, [TOPOLOGY.width / 2 + reach * TOPOLOGY.radiusX * Math.sin(angle), TOPOLOGY.height / 2 - reach * TOPOLOGY.radiusY * Math.cos(angle)]] as const
-  }))
+  const places = new Map(
+    members.map(({ id }, at) => {
+      const angle = (2 * Math.PI * at) / members.length
+      const reach = members.length === 1 ? 0 : 1
+      return [
+        id,
+        [
+          TOPOLOGY.width / 2 + reach * TOPOLOGY.radiusX * Math.sin(angle),
+          TOPOLOGY.height / 2 - reach * TOPOLOGY.radiusY * Math.cos(angle),
+        ],
+      ] as const
+    }),
+  )
   const arrows = sample.moment.observations.flatMap(({ nodeId, groups: [group] }) => {
     const sources = group?.sources ?? (typeof group?.leaderId === 'string' ? [group.leaderId] : [])
     const to = stateOf(sample, nodeId, canvas).kind === 'unseen' ? undefined : places.get(nodeId)
-    return sources.map((id) => places.get(id)).flatMap((from) => (from === undefined || to === undefined || from === to ? [] : [arrow(from, to)]))
+    return sources
+      .map((id) => places.get(id))
+      .flatMap((from) => (from === undefined || to === undefined || from === to ? [] : [arrow(from, to)]))
   })
   const nodes = members.map(({ id, name }) => {
     const [[x, y], { kind, text }] = [places.get(id) ?? [0, 0], stateOf(sample, id, canvas)]
-    const shape = kind === 'leads' ? html`<rect class="leads" x="-14" y="-14" width="28" height="28" rx="4"/>` : html`<circle class="${kind}" r="${TOPOLOGY.node}"/>`
+    const shape =
+      kind === 'leads'
+        ? html`<rect class="leads" x="-14" y="-14" width="28" height="28" rx="4"/>`
+        : html`<circle class="${kind}" r="${TOPOLOGY.node}"/>`
     const [nameY, stateY] = y < TOPOLOGY.height / 2 - 1 ? [-32, -19] : [28, 41]
     return html`<g transform="translate(${x} ${y})" text-anchor="middle">${shape}${kind === 'down' && html`<path class="cross" d="M-6 -6L6 6M6 -6L-6 6"/>`}
       <text y="${nameY}">${clipped(name, 18)}</text><text class="faint" y="${stateY}">${text}</text></g>`
@@ -96,25 +117,32 @@ export function topology(sample: Sample, canvas: Canvas, label: string): Markup 
 }
 
 function amount(value: number, unit: Chart['unit']): string {
-  if (unit === 'bytes' || unit === 'bytes-per-second') return `${bytesInWords(Math.max(0, value))}${unit === 'bytes' ? '' : '/s'}`
+  if (unit === 'bytes' || unit === 'bytes-per-second')
+    return `${bytesInWords(Math.max(0, value))}${unit === 'bytes' ? '' : '/s'}`
   const rounded = Number((unit === 'share' ? 100 * value : value).toPrecision(3))
   return `${rounded >= 1_000 ? countInWords(rounded) : rounded}${{ share: ' %', ms: ' ms', rate: '/s', count: '' }[unit]}`
 }
 
 /** Each member keeps its line in all charts. Where nothing was measured there is a gap. */
 export function chart({ unit, series }: Chart, canvas: Canvas, title: string): Markup {
-  const lineOf = ({ key }: SeriesPoints): number => canvas.members.findIndex(({ id }) => id === (key.peerId ?? key.nodeId))
+  const lineOf = ({ key }: SeriesPoints): number =>
+    canvas.members.findIndex(({ id }) => id === (key.peerId ?? key.nodeId))
   const shown = series.filter((each) => lineOf(each) >= 0)
   const highest = Math.max(0, ...shown.map(({ maximum }) => Math.max(...maximum))) || 1
   const x = scale(canvas.span, CHART.left, CHART.width)
   const y = (value: number): number => CHART.bottom - ((CHART.bottom - CHART.top) * Math.max(0, value)) / highest
   const lines = shown.map((each) => {
     const { atMs, maximum, stepMs } = each
-    const steps = atMs.map((time, at) => html`${time - (atMs[at - 1] ?? -Infinity) > 2 * stepMs ? 'M' : 'L'}${x(time)} ${y(maximum[at] ?? 0)}h0`)
+    const steps = atMs.map(
+      (time, at) =>
+        html`${time - (atMs[at - 1] ?? -Infinity) > 2 * stepMs ? 'M' : 'L'}${x(time)} ${y(maximum[at] ?? 0)}h0`,
+    )
     return html`<path class="line line-${lineOf(each)}" d="${steps}"/>`
   })
-  const grid = [0, highest].map((value) =>
-    html`<path class="grid" d="M${CHART.left} ${y(value)}H${CHART.width}"/><text class="faint" x="${CHART.left - 6}" y="${y(value) + 4}" text-anchor="end">${amount(value, unit)}</text>`)
+  const grid = [0, highest].map(
+    (value) =>
+      html`<path class="grid" d="M${CHART.left} ${y(value)}H${CHART.width}"/><text class="faint" x="${CHART.left - 6}" y="${y(value) + 4}" text-anchor="end">${amount(value, unit)}</text>`,
+  )
   return html`<svg viewBox="0 0 ${CHART.width} ${CHART.height}" role="img" aria-label="${title}">${band(canvas, x, CHART.top, CHART.bottom)}${grid}${lines}${timeAxis(canvas, x, CHART.bottom + 16, 3)}</svg>`
 }
 

@@ -10,7 +10,14 @@ const SAMPLES = { min: 8, max: 160, budget: 1_000 } as const
 const MARGIN_MS_MIN = 15_000
 const POINTS_MAX = 240
 const CHARTS_MAX = 8
-const SHARED = { 'committed-index': 'count', 'lag-bytes': 'bytes', 'lag-entries': 'count', 'rtt-ms': 'ms', 'requests-per-second': 'rate', 'commit-p99-ms': 'ms' } as const
+const SHARED = {
+  'committed-index': 'count',
+  'lag-bytes': 'bytes',
+  'lag-entries': 'count',
+  'rtt-ms': 'ms',
+  'requests-per-second': 'rate',
+  'commit-p99-ms': 'ms',
+} as const
 
 export interface Span {
   readonly fromMs: number
@@ -42,23 +49,33 @@ export interface Chart {
 /** The incident with some time before and after it. */
 export function spanOf({ sinceMs, untilMs }: Incident, nowMs: number): Span {
   const marginMs = Math.max(MARGIN_MS_MIN, ((untilMs ?? nowMs) - sinceMs) / 4)
-  return { fromMs: Math.round(sinceMs - marginMs), toMs: Math.round(Math.max(sinceMs + 1, Math.min(nowMs, (untilMs ?? nowMs) + marginMs))) }
+  return {
+    fromMs: Math.round(sinceMs - marginMs),
+    toMs: Math.round(Math.max(sinceMs + 1, Math.min(nowMs, (untilMs ?? nowMs) + marginMs))),
+  }
 }
 
 /** At even steps, and just before and at each thing that happened. Empty if nothing was recorded. */
 export function samplesOf(cluster: RecordedCluster, { sinceMs, parts }: Incident, { fromMs, toMs }: Span): Sample[] {
-  const size = cluster.moment(sinceMs)?.observations.reduce((sum, { groups }) => sum + Math.max(1, groups.length), 0) ?? 0
+  const size =
+    cluster.moment(sinceMs)?.observations.reduce((sum, { groups }) => sum + Math.max(1, groups.length), 0) ?? 0
   const count = Math.max(SAMPLES.min, Math.min(SAMPLES.max, Math.floor(SAMPLES.budget / size)))
   const even = Array.from({ length: count }, (_, at) => fromMs + (at * (toMs - fromMs)) / (count - 1))
-  const times = new Set([...even, sinceMs, ...parts.slice(0, count).map(({ atMs }) => atMs)].map(Math.ceil).filter((atMs) => atMs >= fromMs && atMs <= toMs))
+  const times = new Set(
+    [...even, sinceMs, ...parts.slice(0, count).map(({ atMs }) => atMs)]
+      .map(Math.ceil)
+      .filter((atMs) => atMs >= fromMs && atMs <= toMs),
+  )
   let earlier = NOTHING_EARLIER
-  const samples = [...times].sort((one, other) => one - other).flatMap((atMs) => {
-    const moment = cluster.moment(atMs)
-    if (moment === null || moment.observations.length === 0) return []
-    const derivation = derive(moment, atMs, cluster.thresholds, earlier)
-    earlier = remember(earlier, moment, cluster.thresholds)
-    return [{ moment, derivation }]
-  })
+  const samples = [...times]
+    .sort((one, other) => one - other)
+    .flatMap((atMs) => {
+      const moment = cluster.moment(atMs)
+      if (moment === null || moment.observations.length === 0) return []
+      const derivation = derive(moment, atMs, cluster.thresholds, earlier)
+      earlier = remember(earlier, moment, cluster.thresholds)
+      return [{ moment, derivation }]
+    })
   return samples.some(({ derivation }) => derivation.topology.nodes.some(({ stale }) => !stale)) ? samples : []
 }
 
@@ -71,9 +88,14 @@ function aboveLowest(series: readonly SeriesPoints[]): SeriesPoints[] {
 export function chartsOf(cluster: RecordedCluster, samples: readonly Sample[], span: Span): Chart[] {
   const all = cluster.series([...Object.keys(SHARED), ...cluster.metrics.map(({ name }) => name)], span, POINTS_MAX)
   const of = (metric: string): SeriesPoints[] => all.filter(({ key }) => key.metric === metric)
-  const isInBytes = samples.some(({ derivation }) => derivation.positions.some(({ committed }) => !isUnknown(committed) && committed.unit === 'bytes'))
+  const isInBytes = samples.some(({ derivation }) =>
+    derivation.positions.some(({ committed }) => !isUnknown(committed) && committed.unit === 'bytes'),
+  )
   const shared = (Object.keys(SHARED) as (keyof typeof SHARED)[]).map((title): Chart =>
-    (title === 'committed-index' ? { title, unit: isInBytes ? 'bytes' : 'count', series: aboveLowest(of(title)) } : { title, unit: SHARED[title], series: of(title) }))
+    title === 'committed-index'
+      ? { title, unit: isInBytes ? 'bytes' : 'count', series: aboveLowest(of(title)) }
+      : { title, unit: SHARED[title], series: of(title) },
+  )
   const own = cluster.metrics.map(({ name, unit, words }): Chart => ({ title: words, unit, series: of(name) }))
   return [...shared, ...own].filter(({ series }) => series.length > 0).slice(0, CHARTS_MAX)
 }

@@ -10,7 +10,8 @@ export class Markup {
 type Value = Markup | string | number | null | false | readonly Value[]
 
 /** Members choose their names and messages. Control characters go too: they could reorder what the reader sees. */
-const escaped = (text: string): string => text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, ' ').replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`)
+const escaped = (text: string): string =>
+  text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, ' ').replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`)
 
 function textOf(value: Value): string {
   if (value instanceof Markup) return value.text

@@ -29,20 +29,31 @@ interface Section {
 const CLUSTERS_DRAWN_MAX = 4
 const MINUTE_MS = 60_000
 
-const dated = (atMs: number): string => new Date(atMs - new Date(atMs).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 19).replace('T', ' ')
-const zoneAt = (atMs: number): string => `UTC${new Date(atMs).toTimeString().slice(12, 17).replace(/(\d\d)$/, ':$1')}`
-const spanInWords = (ms: number, language: ReportLanguage): string => durationInWords(ms, language === 'en' ? undefined : CHINESE.units)
+const dated = (atMs: number): string =>
+  new Date(atMs - new Date(atMs).getTimezoneOffset() * MINUTE_MS).toISOString().slice(0, 19).replace('T', ' ')
+const zoneAt = (atMs: number): string =>
+  `UTC${new Date(atMs)
+    .toTimeString()
+    .slice(12, 17)
+    .replace(/(\d\d)$/, ':$1')}`
+const spanInWords = (ms: number, language: ReportLanguage): string =>
+  durationInWords(ms, language === 'en' ? undefined : CHINESE.units)
 
 function sectionOf(cluster: RecordedCluster, { incident, language, say, nowMs }: ReportInput): Section {
   const span = spanOf(incident, nowMs)
   const samples = samplesOf(cluster, incident, span)
-  const all = [...new Map(samples.flatMap(({ derivation }) => derivation.topology.nodes).map((node) => [node.id, node])).values()]
+  const all = [
+    ...new Map(samples.flatMap(({ derivation }) => derivation.topology.nodes).map((node) => [node.id, node])).values(),
+  ]
   // Of a large cluster, those that the incident is about and those that led.
   const leaders = new Set(samples.flatMap(({ derivation: { leader } }) => ('value' in leader ? [leader.value] : [])))
   const weight = (id: string): number => 2 * Number(incident.nodeIds.includes(id)) + Number(leaders.has(id))
   const drawn = new Set(all.toSorted((one, other) => weight(other.id) - weight(one.id)).slice(0, MEMBERS_DRAWN_MAX))
   const canvas = {
-    words: WORDS[language], say: (sentence: Sentence) => say([sentence]), span, members: all.filter((node) => drawn.has(node)),
+    words: WORDS[language],
+    say: (sentence: Sentence) => say([sentence]),
+    span,
+    members: all.filter((node) => drawn.has(node)),
     incident: { fromMs: incident.sinceMs, toMs: incident.untilMs ?? span.toMs },
   }
   return { cluster, samples, canvas }
@@ -51,13 +62,19 @@ function sectionOf(cluster: RecordedCluster, { incident, language, say, nowMs }:
 function facts({ incident, clusters, language, say }: ReportInput): Markup {
   const { sinceMs, untilMs, cost, likelyCause, advice, dependents = [] } = incident
   const words = WORDS[language]
-  const outages = [{ clusterId: incident.clusterId, ...cost }, ...dependents].filter(({ leaderlessMs, leaderlessSinceMs }) => leaderlessMs > 0 && leaderlessSinceMs === null)
-  const nameOf = (id: string): string => (clusters.length > 1 ? `${clusters.find((each) => each.id === id)?.name ?? id}: ` : '')
+  const outages = [{ clusterId: incident.clusterId, ...cost }, ...dependents].filter(
+    ({ leaderlessMs, leaderlessSinceMs }) => leaderlessMs > 0 && leaderlessSinceMs === null,
+  )
+  const nameOf = (id: string): string =>
+    clusters.length > 1 ? `${clusters.find((each) => each.id === id)?.name ?? id}: ` : ''
   const rows: [string, string][] = [
     [words.cluster, clusters.map(({ name, engine }) => `${name} (${engine})`).join(', ')],
     [words.began, `${dated(sinceMs)} ${zoneAt(sinceMs)}`],
     [words.ended, untilMs === null ? words.open : `${dated(untilMs)} (${spanInWords(untilMs - sinceMs, language)})`],
-    [words.withoutWrites, outages.map(({ clusterId, leaderlessMs }) => nameOf(clusterId) + spanInWords(leaderlessMs, language)).join(', ')],
+    [
+      words.withoutWrites,
+      outages.map(({ clusterId, leaderlessMs }) => nameOf(clusterId) + spanInWords(leaderlessMs, language)).join(', '),
+    ],
     [words.cause, say([{ key: likelyCause, parameters: {} }])],
     [words.advice, say([{ key: advice, parameters: {} }])],
   ]
@@ -68,9 +85,13 @@ function course({ incident: { parts, counts, clusterId }, clusters, language, sa
   const words = WORDS[language]
   const leftOut = Object.values(counts).reduce((sum, count) => sum + count, 0) - parts.length
   const isStack = clusters.length > 1
-  const rows = parts.map((part) => html`<tr><td>${timeInWords(part.atMs)}.${Math.floor((part.atMs % 1_000) / 100)}</td>
-    ${isStack && html`<td>${clusters.find(({ id }) => id === (part.clusterId ?? clusterId))?.name ?? ''}</td>`}<td>${say([part.sentence])}</td></tr>`)
-  return parts.length === 0 ? null : html`<table><thead><tr><th>${words.time}</th>${isStack && html`<th>${words.cluster}</th>`}<th>${words.what}</th></tr></thead><tbody>${rows}</tbody></table>
+  const rows = parts.map(
+    (part) => html`<tr><td>${timeInWords(part.atMs)}.${Math.floor((part.atMs % 1_000) / 100)}</td>
+    ${isStack && html`<td>${clusters.find(({ id }) => id === (part.clusterId ?? clusterId))?.name ?? ''}</td>`}<td>${say([part.sentence])}</td></tr>`,
+  )
+  return parts.length === 0
+    ? null
+    : html`<table><thead><tr><th>${words.time}</th>${isStack && html`<th>${words.cluster}</th>`}<th>${words.what}</th></tr></thead><tbody>${rows}</tbody></table>
     ${leftOut > 0 && html`<p class="note">${words.leftOut}${leftOut}</p>`}`
 }
 
@@ -80,7 +101,8 @@ function timeline({ samples, canvas }: Section, language: ReportLanguage): Marku
   return html`${lanes(samples, canvas)}<p class="note">${canvas.words.resolution}${spanInWords(stepMs, language)}${hidden > 0 && html` · ${canvas.words.moreMembers}${hidden}`}</p>`
 }
 
-const troubleOf = ({ derivation: { writes, issues } }: Sample): number => ['accepted', 'unknown', 'partial', 'refused'].indexOf(writes) * 2 + Math.min(1, issues.length)
+const troubleOf = ({ derivation: { writes, issues } }: Sample): number =>
+  ['accepted', 'unknown', 'partial', 'refused'].indexOf(writes) * 2 + Math.min(1, issues.length)
 
 function topologies({ samples, canvas }: Section, isOver: boolean): Markup {
   const { words, incident, say } = canvas
@@ -90,10 +112,15 @@ function topologies({ samples, canvas }: Section, isOver: boolean): Markup {
   // Members fall silent some time before that is noticed.
   const before = samples.filter(({ moment }) => moment.atMs < incident.fromMs)
   const shown = [
-    [words.before, before[Math.floor(before.length / 2)]], [words.during, worst[Math.floor(worst.length / 2)]], [isOver ? words.after : words.latest, samples.at(-1)],
+    [words.before, before[Math.floor(before.length / 2)]],
+    [words.during, worst[Math.floor(worst.length / 2)]],
+    [isOver ? words.after : words.latest, samples.at(-1)],
   ] as const
-  return html`<div class="figures topologies">${shown.map(([label, sample]) => sample !== undefined
-    && html`<figure><figcaption>${label} · ${timeInWords(sample.moment.atMs)}</figcaption>${topology(sample, canvas, label)}<p>${say(sample.derivation.sentence)}</p></figure>`)}</div>`
+  return html`<div class="figures topologies">${shown.map(
+    ([label, sample]) =>
+      sample !== undefined &&
+      html`<figure><figcaption>${label} · ${timeInWords(sample.moment.atMs)}</figcaption>${topology(sample, canvas, label)}<p>${say(sample.derivation.sentence)}</p></figure>`,
+  )}</div>`
 }
 
 function charts({ cluster, samples, canvas }: Section, language: ReportLanguage): Markup {
@@ -108,8 +135,11 @@ export function reportOf(input: ReportInput): string {
   const { incident, clusters, language, say, version } = input
   const words = WORDS[language]
   const sections = clusters.slice(0, CLUSTERS_DRAWN_MAX).map((cluster) => sectionOf(cluster, input))
-  const forEach = (draw: (section: Section) => Markup): Markup[] => sections.map((section) =>
-    html`${sections.length > 1 && html`<h3>${section.cluster.name}</h3>`}${section.samples.length === 0 ? html`<p class="note">${words.notRecorded}</p>` : draw(section)}`)
+  const forEach = (draw: (section: Section) => Markup): Markup[] =>
+    sections.map(
+      (section) =>
+        html`${sections.length > 1 && html`<h3>${section.cluster.name}</h3>`}${section.samples.length === 0 ? html`<p class="note">${words.notRecorded}</p>` : draw(section)}`,
+    )
   const head = say(incident.what.slice(0, 1))
   return html`<!doctype html>
 <html lang="${language}"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1">

@@ -5,7 +5,10 @@ const LIGHT = `--page:#fff;--text:#12161c;--faint:#5c6672;--line:#dde2e8;--band:
 const DARK = `--page:#14181e;--text:#e8ecf1;--faint:#9aa5b2;--line:#303844;--band:#1e242d;--lead:#7fb0f7;--on-lead:#0c1420;--follow:#243650;--ok:#5fd0a5;--ok-soft:#16332a;
   --risk:#edb95a;--risk-soft:#3a2e14;--lost:#ff9580;--lost-soft:#43201a;--c0:#7fb0f7;--c1:#f0a85a;--c2:#5ccfd4;--c3:#e39be0;--c4:#aab3bf`
 const DASHES = ['none', '7 4', '1 4']
-const LINES = Array.from({ length: 15 }, (_, at) => `.line-${at}{stroke:var(--c${at % 5});stroke-dasharray:${DASHES[at % 3] ?? ''}}`).join('')
+const LINES = Array.from(
+  { length: 15 },
+  (_, at) => `.line-${at}{stroke:var(--c${at % 5});stroke-dasharray:${DASHES[at % 3] ?? ''}}`,
+).join('')
 
 export const STYLE = new Markup(`
 :root{color-scheme:light dark;${LIGHT}}

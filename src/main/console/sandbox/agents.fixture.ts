@@ -71,44 +71,95 @@ export class FakeAgent implements Agent {
     if (message.kind === 'start-node' && this.startsWith) {
       this.say(this.startsWith)
       if (this.startsWith.kind === 'failed') this.end({ code: 1, signal: null })
-    } else if (message.kind === 'observe' && this.answers) this.say({ kind: 'observation', id: message.id, observation: this.word })
-    else if (message.kind === 'control' && this.outcome) this.say({ kind: 'control-outcome', id: message.id, outcome: this.outcome })
+    } else if (message.kind === 'observe' && this.answers)
+      this.say({ kind: 'observation', id: message.id, observation: this.word })
+    else if (message.kind === 'control' && this.outcome)
+      this.say({ kind: 'control-outcome', id: message.id, outcome: this.outcome })
     else if (message.kind === 'stop' && this.stopsWhenAsked) this.end({ code: 0, signal: null })
   }
 }
 
 export const said: NodeObservation = {
-  ...silentObservation({ clusterId: 'other', nodeId: 'other', name: 'other', atMs: 0, source: { endpoint: 'none', path: 'simulated' } }, 'unknown', ''),
+  ...silentObservation(
+    { clusterId: 'other', nodeId: 'other', name: 'other', atMs: 0, source: { endpoint: 'none', path: 'simulated' } },
+    'unknown',
+    '',
+  ),
   reachability: 'ok',
 }
 
 export function madeUpHost(directory: string, start: Host['start'], change: Partial<Host> = {}): Host {
   let port = 20_000
   return {
-    name: 'nowhere', address: '127.0.0.1', via: 'process', keepsAgents: false, start, close: () => {}, claim: async () => true, leave: async () => {}, tryReach: async () => ({ why: null, tookMs: 0 }), holdPort: async () => ok(null), portOwner: async () => null,
-    folder: (name) => localFolder(path.join(directory, name)), folders: async () => ok(existsSync(directory) ? readdirSync(directory) : []), freePort: async () => ok((port += 1)), ...change,
+    name: 'nowhere',
+    address: '127.0.0.1',
+    via: 'process',
+    keepsAgents: false,
+    start,
+    close: () => {},
+    claim: async () => true,
+    leave: async () => {},
+    tryReach: async () => ({ why: null, tookMs: 0 }),
+    holdPort: async () => ok(null),
+    portOwner: async () => null,
+    folder: (name) => localFolder(path.join(directory, name)),
+    folders: async () => ok(existsSync(directory) ? readdirSync(directory) : []),
+    freePort: async () => ok((port += 1)),
+    ...change,
   }
 }
 
 /** What a member of a Raft group says while 100 entries are committed. */
-export function wordOf(nodeId: string, leaderId: string | null, members: Iterable<readonly [string, MemberKind]>, applied = 100n): NodeObservation {
+export function wordOf(
+  nodeId: string,
+  leaderId: string | null,
+  members: Iterable<readonly [string, MemberKind]>,
+  applied = 100n,
+): NodeObservation {
   const at = (value: bigint) => ({ unit: 'entries', lineage: 'g', value }) as const
   const none = unknown('not-reported')
   return {
-    ...said, nodeId,
-    groups: [{
-      groupId: 'g', role: nodeId === leaderId ? 'leader' : 'follower', fence: { kind: 'raft-term', value: 2n }, leaderId, peers: [],
-      members: [...members].map(([id, kind]) => ({ id, name: id, address: 'a:1', voter: kind !== 'learner', ...(kind === 'witness' ? { witness: true } : {}) })),
-      log: { firstAvailable: none, last: none, persisted: none, committed: at(100n), applied: at(applied) },
-    }],
+    ...said,
+    nodeId,
+    groups: [
+      {
+        groupId: 'g',
+        role: nodeId === leaderId ? 'leader' : 'follower',
+        fence: { kind: 'raft-term', value: 2n },
+        leaderId,
+        peers: [],
+        members: [...members].map(([id, kind]) => ({
+          id,
+          name: id,
+          address: 'a:1',
+          voter: kind !== 'learner',
+          ...(kind === 'witness' ? { witness: true } : {}),
+        })),
+        log: { firstAvailable: none, last: none, persisted: none, committed: at(100n), applied: at(applied) },
+      },
+    ],
   }
 }
 
 /** The local clusters of a console that hears only what is named in `heard`. */
-export const sandboxIn = (directory: string, hostOf: SandboxOptions['hostOf'], heard: Partial<SandboxOptions> = {}): Sandbox => new Sandbox({
-  directory, hostOf, zoneOf: () => null, nowMs: Date.now, log: { info: () => {}, warn: () => {}, error: () => {} },
-  onObservation: () => {}, onState: () => {}, onMembers: () => {}, onLoadState: () => {}, onLoadSample: () => {}, ...heard,
-})
+export const sandboxIn = (
+  directory: string,
+  hostOf: SandboxOptions['hostOf'],
+  heard: Partial<SandboxOptions> = {},
+): Sandbox =>
+  new Sandbox({
+    directory,
+    hostOf,
+    zoneOf: () => null,
+    nowMs: Date.now,
+    log: { info: () => {}, warn: () => {}, error: () => {} },
+    onObservation: () => {},
+    onState: () => {},
+    onMembers: () => {},
+    onLoadState: () => {},
+    onLoadSample: () => {},
+    ...heard,
+  })
 
 /** Does something at the end of a test: `onTestFinished` of vitest. */
 type AtEnd = (end: () => Promise<void> | void) => void
@@ -125,7 +176,11 @@ export function askedSandbox(atEnd: AtEnd, ...given: Parameters<typeof sandboxIn
 }
 
 /** A folder and a host that go with the test. `agents` are the processes that the host has started. */
-export function madeUpHome<Made extends FakeAgent>(atEnd: AtEnd, make: (pid: number, name: string) => Made, onStart: (agent: Made) => void = () => {}) {
+export function madeUpHome<Made extends FakeAgent>(
+  atEnd: AtEnd,
+  make: (pid: number, name: string) => Made,
+  onStart: (agent: Made) => void = () => {},
+) {
   const directory = mkdtempSync(path.join(tmpdir(), 'quorate-sandbox-'))
   atEnd(() => rmSync(directory, { recursive: true, force: true }))
   const agents: FakeAgent[] = []
@@ -138,7 +193,12 @@ export function madeUpHome<Made extends FakeAgent>(atEnd: AtEnd, make: (pid: num
   return { directory, host, agents }
 }
 
-export async function startCluster(sandbox: Sandbox, protocol: ProtocolName = 'raft', nodes = 3, options?: ProtocolOptions): Promise<string> {
+export async function startCluster(
+  sandbox: Sandbox,
+  protocol: ProtocolName = 'raft',
+  nodes = 3,
+  options?: ProtocolOptions,
+): Promise<string> {
   const created = await sandbox.create('Story', nodes, protocol, options)
   const started = created.ok ? await sandbox.start(created.value.clusterId) : created
   if (!created.ok || !started.ok) throw new Error(JSON.stringify(started))

@@ -13,7 +13,8 @@ test.each(['start', 'remove'] as const)('no folder and no process is left if the
   const holders = new Map<string, string>()
   const consoleOf = (caller: string) => {
     const kept: Host = {
-      ...host, keepsAgents: true,
+      ...host,
+      keepsAgents: true,
       claim: async (name, isHeld) => {
         if ((holders.get(name) ?? caller) !== caller) return false
         if (isHeld) holders.set(name, caller)

@@ -6,7 +6,9 @@ import type { OwnedCluster } from './owner'
 
 /** Returns false if half of the hosts refuse. A host that does not answer in time has no say. */
 async function claim({ file, options }: OwnedCluster, name: string, isHeld: boolean): Promise<boolean> {
-  const claims = await Promise.all(hostsOf(file, options.hostOf).map((host) => orAfter(host.claim(name, isHeld), SANDBOX_LIMITS.claimTimeoutMs, true)))
+  const claims = await Promise.all(
+    hostsOf(file, options.hostOf).map((host) => orAfter(host.claim(name, isHeld), SANDBOX_LIMITS.claimTimeoutMs, true)),
+  )
   return claims.filter((isOurs) => !isOurs).length * 2 < claims.length
 }
 
@@ -20,8 +22,9 @@ export async function claimChange(cluster: OwnedCluster, isHeld: boolean): Promi
 }
 
 /**
- * Starts, stops or removes a cluster after another console has finished doing so: a start would put back what a removal has just deleted. This is not the
- * claim of operations, which take minutes and must not keep a console from taking the cluster up. A console that hangs is not waited for for ever.
+ * Starts, stops or removes a cluster after another console has finished doing so: a start would put back what a removal
+ * has just deleted. This is not the claim of operations, which take minutes and must not keep a console from taking the
+ * cluster up. A console that hangs is not waited for for ever.
  */
 export async function inTurn<Value>(cluster: OwnedCluster, work: () => Promise<Value>): Promise<Value> {
   const name = `${cluster.file.clusterId}/life`

@@ -18,7 +18,15 @@ import { clearMember, formerPlaces, stopOnHosts } from './clearing'
 import { describeCluster, isSilent, unconfirmedStop } from './cluster-state'
 import { Controls, type ControlCode } from './controls'
 import { Divergence } from './divergence'
-import { faultsWithout, LIE, lieFaults, NODE_FAULT, nodeFaults, type LieInForce, type LinkFaultInForce } from './faults-in-force'
+import {
+  faultsWithout,
+  LIE,
+  lieFaults,
+  NODE_FAULT,
+  nodeFaults,
+  type LieInForce,
+  type LinkFaultInForce,
+} from './faults-in-force'
 import { asAnswered, leadershipOrder } from './leadership'
 import { SANDBOX_LIMITS } from './limits'
 import { namedIn, rulesFor } from './link-rules'
@@ -45,13 +53,22 @@ export class Cluster {
   private readonly controls = new Controls()
   private faults: readonly LinkFaultInForce[] = []
   private readonly lies = new Map<string, LieInForce>()
-  private readonly proofs = new Proofs({ file: () => this.remembered, remember: (file) => this.remember(file), nowMs: () => this.options.nowMs() })
+  private readonly proofs = new Proofs({
+    file: () => this.remembered,
+    remember: (file) => this.remember(file),
+    nowMs: () => this.options.nowMs(),
+  })
   private current: SandboxState['phase'] = 'stopped'
 
   constructor(options: ClusterOptions) {
     this.options = options
     this.remembered = options.file
-    this.operations = new Runner({ folder: options.home, nowMs: options.nowMs, onChange: () => options.onState(options.file.clusterId), claim: (isHeld) => claimChange(this, isHeld) })
+    this.operations = new Runner({
+      folder: options.home,
+      nowMs: options.nowMs,
+      onChange: () => options.onState(options.file.clusterId),
+      claim: (isHeld) => claimChange(this, isHeld),
+    })
     for (const node of this.remembered.nodes) this.nodes.set(node.nodeId, this.createNode(node))
   }
 
@@ -65,7 +82,9 @@ export class Cluster {
 
   /** A cluster that was left running on other hosts is not stopped while this console is on its way there. */
   get phase(): SandboxState['phase'] {
-    return this.current === 'stopped' && [...this.nodes.values()].some(({ node }) => node.isUnseen) ? 'starting' : this.current
+    return this.current === 'stopped' && [...this.nodes.values()].some(({ node }) => node.isUnseen)
+      ? 'starting'
+      : this.current
   }
 
   /** This console neither runs nor observes its members. */
@@ -75,16 +94,26 @@ export class Cluster {
 
   /** Returns a refusal if it is not known whether these members run; null if it is known. */
   unseen(nodeIds: readonly string[] = [...this.nodes.keys()]): Refusal | null {
-    const nodes = nodeIds.flatMap((nodeId) => this.node(nodeId) ?? []).filter(({ nodeId, isUnseen }) => isUnseen || this.latest.get(nodeId)?.reachability === 'tunnel-down')
+    const nodes = nodeIds
+      .flatMap((nodeId) => this.node(nodeId) ?? [])
+      .filter(({ nodeId, isUnseen }) => isUnseen || this.latest.get(nodeId)?.reachability === 'tunnel-down')
     if (nodes.length === 0) return null
     const hosts = new Set(nodes.map(({ nodeId, host }) => this.latest.get(nodeId)?.unreachedHost ?? host.name))
     const message = `The state of ${nodes.map(({ nodeId }) => nodeId).join(', ')} is unknown: the console does not reach ${[...hosts].join(', ')}.`
-    return fail('wrong-state', message, 'Try again once the connection is back. `quorate ssh-debug HOST` shows where it fails.')
+    return fail(
+      'wrong-state',
+      message,
+      'Try again once the connection is back. `quorate ssh-debug HOST` shows where it fails.',
+    )
   }
 
-  /** Returns the refusal of a change while the phase is not 'running'. `hint` is for a cluster that is known not to run. */
+  /**
+   * Returns the refusal of a change while the phase is not 'running'. `hint` is for a cluster that is known not to run.
+   */
   notRunning(hint = 'Start it first.'): Refusal {
-    return (this.phase === 'starting' ? this.unseen() : null) ?? fail('wrong-state', 'The cluster is not running.', hint)
+    return (
+      (this.phase === 'starting' ? this.unseen() : null) ?? fail('wrong-state', 'The cluster is not running.', hint)
+    )
   }
 
   /** Where the nodes are now. */
@@ -102,12 +131,17 @@ export class Cluster {
 
   state(): SandboxState {
     const nodes = [...this.nodes.values()].map(({ node }) => node)
-    return describeCluster(this, nodes, [...this.faults, ...lieFaults(this.lies), ...(this.current === 'running' ? nodeFaults(nodes) : [])])
+    return describeCluster(this, nodes, [
+      ...this.faults,
+      ...lieFaults(this.lies),
+      ...(this.current === 'running' ? nodeFaults(nodes) : []),
+    ])
   }
 
   /** Those whose process runs with other options than these. */
   outdated(options: ProtocolOptions = this.remembered.options ?? {}): readonly string[] {
-    const isOutdated = ({ runsWith }: Node): boolean => runsWith !== null && optionChanges(this.protocol, runsWith, options).length > 0
+    const isOutdated = ({ runsWith }: Node): boolean =>
+      runsWith !== null && optionChanges(this.protocol, runsWith, options).length > 0
     return [...this.nodes.values()].flatMap(({ node }) => (isOutdated(node) ? [node.nodeId] : []))
   }
 
@@ -132,11 +166,23 @@ export class Cluster {
   }
 
   expected(): readonly ExpectedMember[] {
-    return this.remembered.nodes.map((each) => ({ id: each.nodeId, name: each.nodeId, endpoint: `${this.options.hostOf(each).address}:${each.port}`, voter: each.member !== 'learner', ...(each.member === 'witness' && { witness: true }), ...(each.host && { host: each.host.name }) }))
+    return this.remembered.nodes.map((each) => ({
+      id: each.nodeId,
+      name: each.nodeId,
+      endpoint: `${this.options.hostOf(each).address}:${each.port}`,
+      voter: each.member !== 'learner',
+      ...(each.member === 'witness' && { witness: true }),
+      ...(each.host && { host: each.host.name }),
+    }))
   }
 
   moment(): ClusterMoment {
-    return { clusterId: this.remembered.clusterId, atMs: this.options.nowMs(), expected: this.expected(), observations: [...this.latest.values()] }
+    return {
+      clusterId: this.remembered.clusterId,
+      atMs: this.options.nowMs(),
+      expected: this.expected(),
+      observations: [...this.latest.values()],
+    }
   }
 
   /** Begins to tell what each node says. That all are stopped is told too: it is known, not stale. */
@@ -158,7 +204,13 @@ export class Cluster {
     this.enter('starting')
     this.proofs.check()
     // A cluster that runs must not seem free while an interrupted operation is still being read.
-    const [results] = await Promise.all([startMembers(this, [...this.nodes.values()].map(({ node }) => node)), this.operations.readLeft()])
+    const [results] = await Promise.all([
+      startMembers(
+        this,
+        [...this.nodes.values()].map(({ node }) => node),
+      ),
+      this.operations.readLeft(),
+    ])
     if (this.phase !== 'starting') return fail('start-failed', 'The cluster was stopped while it started.')
     const failed = results.find((result) => !result.ok)
     if (failed && results.every((result) => !result.ok) && !results.some(isUnreached)) {
@@ -192,8 +244,12 @@ export class Cluster {
 
   /** Stops the cluster, and has each host confirm it. */
   async stopEverywhere(): Promise<Result<null, HostCode>> {
-    const [, { unreached, stopped }] = await Promise.all([orAfter(this.stop(), SANDBOX_LIMITS.clearTimeoutMs, undefined), stopOnHosts(this.remembered, this.options.hostOf)])
-    if (unreached.length > 0 || this.remembered.unreached) this.remember({ ...this.remembered, unreached: [...formerPlaces(this.remembered), ...unreached] })
+    const [, { unreached, stopped }] = await Promise.all([
+      orAfter(this.stop(), SANDBOX_LIMITS.clearTimeoutMs, undefined),
+      stopOnHosts(this.remembered, this.options.hostOf),
+    ])
+    if (unreached.length > 0 || this.remembered.unreached)
+      this.remember({ ...this.remembered, unreached: [...formerPlaces(this.remembered), ...unreached] })
     return stopped
   }
 
@@ -209,7 +265,11 @@ export class Cluster {
 
   addFault(fault: Fault): Result<{ readonly faultId: string }, 'too-many' | 'not-found' | 'invalid-input'> {
     if (this.faults.length >= SANDBOX_LIMITS.faultsMax) {
-      return fail('too-many', `${SANDBOX_LIMITS.faultsMax} link faults are in force already.`, 'Undo some of them first.')
+      return fail(
+        'too-many',
+        `${SANDBOX_LIMITS.faultsMax} link faults are in force already.`,
+        'Undo some of them first.',
+      )
     }
     const stranger = namedIn(fault).find((each) => !this.nodes.has(each))
     if (stranger !== undefined) return fail('not-found', `There is no node ${stranger} in this cluster.`)
@@ -223,7 +283,12 @@ export class Cluster {
   lie(nodeId: string, behaviour: Behaviour): Result<null, 'not-found' | 'protocol-unsupported' | 'wrong-state'> {
     const node = this.nodes.get(nodeId)?.node
     if (!node) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
-    if (!PROTOCOLS[this.protocol].mayLie) return fail('protocol-unsupported', 'Only members of a PBFT cluster can be made to lie: the other protocols assume that nobody does.', 'Create a PBFT cluster to see lies tolerated.')
+    if (!PROTOCOLS[this.protocol].mayLie)
+      return fail(
+        'protocol-unsupported',
+        'Only members of a PBFT cluster can be made to lie: the other protocols assume that nobody does.',
+        'Create a PBFT cluster to see lies tolerated.',
+      )
     if (this.current !== 'running') return this.notRunning('Start the cluster first.')
     if (behaviour === 'honest') this.lies.delete(nodeId)
     else this.lies.set(nodeId, { lie: behaviour, sinceMs: this.options.nowMs() })
@@ -235,7 +300,8 @@ export class Cluster {
   /** Forgets what was proved of it: it was repaired, or its key is in the right hands again. */
   trust(nodeId: string): Result<null, 'not-found' | 'wrong-state'> {
     if (!this.nodes.has(nodeId)) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
-    if (this.lies.has(nodeId)) return fail('wrong-state', `${nodeId} still lies, as it was told to.`, 'End that fault first.')
+    if (this.lies.has(nodeId))
+      return fail('wrong-state', `${nodeId} still lies, as it was told to.`, 'End that fault first.')
     const trusted = this.proofs.trust(nodeId)
     if (!trusted.ok) return trusted
     for (const { node, poll } of this.nodes.values()) {
@@ -272,12 +338,21 @@ export class Cluster {
   /** Put to whoever leads. */
   control(control: Control): Promise<Result<null, ControlCode>> {
     if (control.kind !== 'change-members' || !hasConfigurationGroup(this.protocol)) return this.askLeader({ control })
-    return changeBothGroups(control, { nodes: this.remembered.nodes, answers: (nodeId) => this.node(nodeId)?.state === 'running' && !isSilent(this.latest.get(nodeId)), ask: (request) => this.askLeader(request) })
+    return changeBothGroups(control, {
+      nodes: this.remembered.nodes,
+      answers: (nodeId) => this.node(nodeId)?.state === 'running' && !isSilent(this.latest.get(nodeId)),
+      ask: (request) => this.askLeader(request),
+    })
   }
 
   askLeader(request: GroupControl): Promise<Result<null, ControlCode>> {
-    const asked = (all: readonly NodeObservation[]) => (typeof request.group === 'number' ? groupIn(all, request.group).words : all)
-    return this.controls.askLeader(request, () => leadershipOrder(asked([...this.latest.values()])).flatMap((nodeId) => this.node(nodeId) ?? []).filter(({ state }) => state === 'running'))
+    const asked = (all: readonly NodeObservation[]) =>
+      typeof request.group === 'number' ? groupIn(all, request.group).words : all
+    return this.controls.askLeader(request, () =>
+      leadershipOrder(asked([...this.latest.values()]))
+        .flatMap((nodeId) => this.node(nodeId) ?? [])
+        .filter(({ state }) => state === 'running'),
+    )
   }
 
   node(nodeId: string): Node | undefined {
@@ -290,7 +365,8 @@ export class Cluster {
     for (const { poll } of this.nodes.values()) poll.askSoon()
     const endMs = performance.now() + AGENT_LIMITS.observeTimeoutMs + SANDBOX_LIMITS.ownDelayMs
     const isFresh = (nodeId: string): boolean => (this.latest.get(nodeId)?.atMs ?? 0) > sinceMs
-    while (performance.now() < endMs && ![...this.nodes.keys()].every(isFresh)) await new Promise((resolve) => setTimeout(resolve, SANDBOX_LIMITS.changedObserveEveryMs))
+    while (performance.now() < endMs && ![...this.nodes.keys()].every(isFresh))
+      await new Promise((resolve) => setTimeout(resolve, SANDBOX_LIMITS.changedObserveEveryMs))
     return this.moment()
   }
 
@@ -324,7 +400,10 @@ export class Cluster {
     const cleared = await clearMember(this.remembered, member, this.options.hostOf)
     if (member.host === undefined || !isUnreached(cleared)) return cleared
     // The group has let it go, so its host holds up nothing.
-    this.remember({ ...this.remembered, unreached: [...formerPlaces(this.remembered).slice(-SANDBOX_LIMITS.nodesMax), member.host] })
+    this.remember({
+      ...this.remembered,
+      unreached: [...formerPlaces(this.remembered).slice(-SANDBOX_LIMITS.nodesMax), member.host],
+    })
     return ok(null)
   }
 
@@ -363,8 +442,12 @@ export class Cluster {
     const { hostOf, log, nowMs } = this.options
     const [{ clusterId }, { nodeId }] = [this.remembered, created]
     const node: Node = new Node({
-      host: hostOf(created), log, nowMs, wasRunning: this.options.file.running,
-      start: () => nodeStart(this.remembered, this.remembered.nodes.find((each) => each.nodeId === nodeId) ?? created, hostOf),
+      host: hostOf(created),
+      log,
+      nowMs,
+      wasRunning: this.options.file.running,
+      start: () =>
+        nodeStart(this.remembered, this.remembered.nodes.find((each) => each.nodeId === nodeId) ?? created, hostOf),
       member: () => this.remembered.nodes.find((each) => each.nodeId === nodeId)?.member ?? created.member,
       onState: () => {
         if (node.state !== 'running' && node.state !== 'paused') this.controls.lost(nodeId)
@@ -375,10 +458,20 @@ export class Cluster {
         if (message.kind === 'control-outcome') this.controls.received(message.id, message.outcome)
         else poll.receive(message)
       },
-      linkRules: () => rulesFor(nodeId, this.remembered.nodes.map((each) => each.nodeId), this.faults.map((each) => each.fault)),
+      linkRules: () =>
+        rulesFor(
+          nodeId,
+          this.remembered.nodes.map((each) => each.nodeId),
+          this.faults.map((each) => each.fault),
+        ),
       behaviour: () => this.lies.get(nodeId)?.lie ?? 'honest',
-      addresses: () => ({ members: this.members, recoveries: this.remembered.recoveries ?? 0, ...(this.file.shards?.recoveries && { groupRecoveries: this.file.shards.recoveries }) }),
-      isLost: () => this.lost.includes(nodeId), mayReturn: async () => !(await this.options.follow()),
+      addresses: () => ({
+        members: this.members,
+        recoveries: this.remembered.recoveries ?? 0,
+        ...(this.file.shards?.recoveries && { groupRecoveries: this.file.shards.recoveries }),
+      }),
+      isLost: () => this.lost.includes(nodeId),
+      mayReturn: async () => !(await this.options.follow()),
     })
     const poll = new NodePoll({ clusterId, node, nowMs, onObservation: (observation) => this.observed(observation) })
     return { node, poll }
@@ -386,12 +479,16 @@ export class Cluster {
 
   private observed(said: NodeObservation): void {
     if (!this.nodes.has(said.nodeId)) return
-    const observation = this.divergence.judged(said.alarms.length === 0 ? said : { ...said, alarms: this.proofs.judged(said) })
+    const observation = this.divergence.judged(
+      said.alarms.length === 0 ? said : { ...said, alarms: this.proofs.judged(said) },
+    )
     const wasSilent = isSilent(this.latest.get(said.nodeId))
     this.latest.set(observation.nodeId, observation)
     if (wasSilent !== isSilent(said)) this.options.onState(this.remembered.clusterId)
     const doubt = said.reachability === 'stopped' ? unconfirmedStop(this, this.placed(said.nodeId).host?.name) : null
-    this.options.onObservation(doubt === null ? observation : { ...observation, reachability: 'unknown', reason: doubt })
+    this.options.onObservation(
+      doubt === null ? observation : { ...observation, reachability: 'unknown', reason: doubt },
+    )
     this.rememberAnswers()
   }
 

@@ -9,10 +9,13 @@ export type ControlCode = 'group-refused' | 'no-such-member' | 'unknown-outcome'
 
 const TRY_AGAIN = 'Try again in a moment.'
 /** The same may be done when it is asked again. */
-export const mayPass = ({ code, hint }: Failure): boolean => code === 'unknown-outcome' || code === 'no-leader' || hint === TRY_AGAIN
+export const mayPass = ({ code, hint }: Failure): boolean =>
+  code === 'unknown-outcome' || code === 'no-leader' || hint === TRY_AGAIN
 
 /** Asks again while what stands in the way may pass. */
-export async function patiently<Value, Code extends string>(ask: () => Promise<Result<Value, Code>>): Promise<Result<Value, Code>> {
+export async function patiently<Value, Code extends string>(
+  ask: () => Promise<Result<Value, Code>>,
+): Promise<Result<Value, Code>> {
   const endMs = performance.now() + SANDBOX_LIMITS.replaceChangeTimeoutMs
   for (;;) {
     const asked = await ask()
@@ -49,12 +52,13 @@ export class Controls {
 
   /** The process of this node is gone: what it was asked may have been done. */
   lost(nodeId: string): void {
-    for (const each of [...this.pending.values()]) if (each.nodeId === nodeId) each.settle({ kind: 'unknown', why: 'stopped' })
+    for (const each of [...this.pending.values()])
+      if (each.nodeId === nodeId) each.settle({ kind: 'unknown', why: 'stopped' })
   }
 
   /**
-   * Asks one candidate after the other until one leads. `candidates` gives them best first, and is asked anew while nobody
-   * leads: an election may be under way.
+   * Asks one candidate after the other until one leads. `candidates` gives them best first, and is asked anew while
+   * nobody leads: an election may be under way.
    */
   async askLeader(request: GroupControl, candidates: () => readonly Askable[]): Promise<Result<null, ControlCode>> {
     const endMs = performance.now() + AGENT_LIMITS.controlTimeoutMs
@@ -71,7 +75,11 @@ export class Controls {
       const settled = outcome === null ? null : settledAs(outcome, request.control)
       if (settled !== null) return settled
       if (performance.now() >= endMs) {
-        return fail('no-leader', 'No member leads the cluster now, so nobody can carry it out.', 'Wait until a leader is elected, or bring members back.')
+        return fail(
+          'no-leader',
+          'No member leads the cluster now, so nobody can carry it out.',
+          'Wait until a leader is elected, or bring members back.',
+        )
       }
       await new Promise((resolve) => setTimeout(resolve, SANDBOX_LIMITS.leaderSearchEveryMs))
     }
@@ -101,10 +109,19 @@ function settledAs(outcome: ControlOutcome, { kind }: GroupControl['control']): 
     case 'refused':
       // The members are as asked: an earlier console may have asked for the same.
       if (outcome.code === 'nothing-to-do' && kind === 'change-members') return ok(null)
-      if (outcome.code === 'no-such-member') return fail('no-such-member', outcome.message, 'Look at who the members are.')
-      return fail('group-refused', outcome.message, outcome.code === 'change-in-flight' || outcome.code === 'not-ready' ? TRY_AGAIN : 'Nothing was changed.')
+      if (outcome.code === 'no-such-member')
+        return fail('no-such-member', outcome.message, 'Look at who the members are.')
+      return fail(
+        'group-refused',
+        outcome.message,
+        outcome.code === 'change-in-flight' || outcome.code === 'not-ready' ? TRY_AGAIN : 'Nothing was changed.',
+      )
     case 'unknown':
-      return fail('unknown-outcome', `It was begun, and how it ended is not known: ${WHY[outcome.why]}.`, 'Look at what the members say before you try again.')
+      return fail(
+        'unknown-outcome',
+        `It was begun, and how it ended is not known: ${WHY[outcome.why]}.`,
+        'Look at what the members say before you try again.',
+      )
     case 'not-leader':
       return null
   }

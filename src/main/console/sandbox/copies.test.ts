@@ -13,13 +13,29 @@ let directory: string
 let hosts: Map<string, Host>
 const NAMES = ['a', 'b', 'c']
 const place = (name: string): Place => ({ name, address: `10.0.0.${NAMES.indexOf(name) + 1}`, directory: '/clusters' })
-const hostOf = ({ host }: { readonly host?: Place }): Host => hosts.get(host?.name ?? '') ?? madeUpHost(directory, unused)
+const hostOf = ({ host }: { readonly host?: Place }): Host =>
+  hosts.get(host?.name ?? '') ?? madeUpHost(directory, unused)
 const unused: Host['start'] = () => Promise.resolve(fail('start-failed', 'Nothing is started here.'))
 const home = () => localFolder(path.join(directory, 'home'))
 
 const clusterOn = (names: readonly string[], name = 'west'): ClusterFile => {
-  const founders = names.map((each, i) => ({ nodeId: `n${i + 1}`, port: 4_000 + i, member: 'voter' as const, host: place(each) }))
-  return { version: 2, clusterId: 'sandbox-1', name, createdAtMs: 0, running: true, protocol: 'raft', founders, nodes: founders, nextNode: names.length + 1 }
+  const founders = names.map((each, i) => ({
+    nodeId: `n${i + 1}`,
+    port: 4_000 + i,
+    member: 'voter' as const,
+    host: place(each),
+  }))
+  return {
+    version: 2,
+    clusterId: 'sandbox-1',
+    name,
+    createdAtMs: 0,
+    running: true,
+    protocol: 'raft',
+    founders,
+    nodes: founders,
+    nextNode: names.length + 1,
+  }
 }
 
 async function leave(file: ClusterFile, secret = 'the authority'): Promise<void> {
@@ -29,30 +45,49 @@ async function leave(file: ClusterFile, secret = 'the authority'): Promise<void>
   await copies.settled()
 }
 const copyOn = (name: string): string => path.join(directory, name, 'sandbox-1', 'takeover.json')
-const lose = (name: string): void => void hosts.set(name, madeUpHost(directory, unused, { folders: () => Promise.resolve(fail('unreachable', `${name} does not answer.`)) }))
+const lose = (name: string): void =>
+  void hosts.set(
+    name,
+    madeUpHost(directory, unused, { folders: () => Promise.resolve(fail('unreachable', `${name} does not answer.`)) }),
+  )
 
 beforeEach(() => {
   directory = mkdtempSync(path.join(os.tmpdir(), 'quorate-copies-'))
   hosts = new Map(NAMES.map((name) => [name, madeUpHost(path.join(directory, name), unused)]))
 })
-afterEach(() => { rmSync(directory, { recursive: true, force: true }) })
+afterEach(() => {
+  rmSync(directory, { recursive: true, force: true })
+})
 
 test('two of three hosts give back all that a console needs, from whichever is named, and one alone gives nothing', async () => {
   await home().write(CLIENT_KEY_FILE, 'the key of the clients')
   await leave(clusterOn(NAMES))
   lose('b')
   const found = await findLeft({ ...place('c'), config: '/here/ssh_config' }, null, hostOf)
-  expect(found).toMatchObject({ ok: true, value: { secrets: { [AUTHORITY_FILE]: 'the authority', [CLIENT_KEY_FILE]: 'the key of the clients' } } })
+  expect(found).toMatchObject({
+    ok: true,
+    value: { secrets: { [AUTHORITY_FILE]: 'the authority', [CLIENT_KEY_FILE]: 'the key of the clients' } },
+  })
   // This console knows the hosts by its own configuration.
-  expect(found.ok && found.value.file.nodes.map(({ host }) => host?.config)).toEqual(['/here/ssh_config', '/here/ssh_config', '/here/ssh_config'])
+  expect(found.ok && found.value.file.nodes.map(({ host }) => host?.config)).toEqual([
+    '/here/ssh_config',
+    '/here/ssh_config',
+    '/here/ssh_config',
+  ])
   lose('a')
-  expect(await findLeft(place('c'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'too-few-hosts', message: expect.stringContaining('a does not answer') as string } })
+  expect(await findLeft(place('c'), null, hostOf)).toMatchObject({
+    ok: false,
+    error: { code: 'too-few-hosts', message: expect.stringContaining('a does not answer') as string },
+  })
   expect(readFileSync(copyOn('c'), 'utf8')).not.toContain('authority')
 })
 
 test('a single host gives the cluster back, until the cluster has grown', async () => {
   await leave(clusterOn(['a', 'a', 'a']))
-  expect(await findLeft(place('a'), null, hostOf)).toMatchObject({ ok: true, value: { secrets: { [AUTHORITY_FILE]: 'the authority' } } })
+  expect(await findLeft(place('a'), null, hostOf)).toMatchObject({
+    ok: true,
+    value: { secrets: { [AUTHORITY_FILE]: 'the authority' } },
+  })
   await leave(clusterOn(['a', 'a', 'a', 'b']))
   lose('b')
   expect(await findLeft(place('a'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'too-few-hosts' } })
@@ -75,12 +110,21 @@ test('a host that changed its part, or left a newer cluster of its own making, i
   writeFileSync(copyOn('c'), genuine.replace(/"part":"[^"]+"/, `"part":"${Buffer.alloc(33, 7).toString('base64')}"`))
   expect(await findLeft(place('a'), null, hostOf)).toMatchObject({ ok: false, error: { code: 'too-few-hosts' } })
   await leave(clusterOn(NAMES))
-  writeFileSync(copyOn('c'), readFileSync(copyOn('c'), 'utf8').replace(/"part":"[^"]+"/, `"part":"${Buffer.alloc(33, 7).toString('base64')}"`))
-  expect(await findLeft(place('a'), 'west', hostOf)).toMatchObject({ ok: true, value: { secrets: { [AUTHORITY_FILE]: 'the authority' } } })
-  expect(await findLeft(place('a'), 'east', hostOf)).toMatchObject({ ok: false, error: { code: 'not-found', hint: 'There are: west.' } })
+  writeFileSync(
+    copyOn('c'),
+    readFileSync(copyOn('c'), 'utf8').replace(/"part":"[^"]+"/, `"part":"${Buffer.alloc(33, 7).toString('base64')}"`),
+  )
+  expect(await findLeft(place('a'), 'west', hostOf)).toMatchObject({
+    ok: true,
+    value: { secrets: { [AUTHORITY_FILE]: 'the authority' } },
+  })
+  expect(await findLeft(place('a'), 'east', hostOf)).toMatchObject({
+    ok: false,
+    error: { code: 'not-found', hint: 'There are: west.' },
+  })
 })
 
-test('a running console believes a newer copy only if it has the authority\'s key, and sees that a cluster was removed', async () => {
+test("a running console believes a newer copy only if it has the authority's key, and sees that a cluster was removed", async () => {
   const file = { ...clusterOn(NAMES), revision: 4 }
   await leave(file)
   const copies = new Copies({ home: home(), hostOf, log: { warn: () => undefined } })
@@ -98,10 +142,24 @@ test('a running console believes a newer copy only if it has the authority\'s ke
   expect(await copies.look(file)).toBe('removed')
 })
 
-test.each([[0.4, 15], [40, 80], [900, 1_000]])('hosts that are %d ms apart have ticks of %d ms, so that their members wait longer for each other', async (tookMs, tickMs) => {
-  for (const name of NAMES) hosts.set(name, madeUpHost(path.join(directory, name), unused, { tryReach: () => Promise.resolve({ why: null, tookMs }) }))
-  const sandbox = sandboxIn(path.join(directory, 'console'), hostOf)
-  const created = await sandbox.create('west', 3, 'raft', undefined, { places: NAMES.map(place) })
-  expect(created.ok && sandbox.state(created.value.clusterId)).toMatchObject({ ok: true, value: { timing: { tickMs, electionTicks: 10 } } })
-  await sandbox.close()
-})
+test.each([
+  [0.4, 15],
+  [40, 80],
+  [900, 1_000],
+])(
+  'hosts that are %d ms apart have ticks of %d ms, so that their members wait longer for each other',
+  async (tookMs, tickMs) => {
+    for (const name of NAMES)
+      hosts.set(
+        name,
+        madeUpHost(path.join(directory, name), unused, { tryReach: () => Promise.resolve({ why: null, tookMs }) }),
+      )
+    const sandbox = sandboxIn(path.join(directory, 'console'), hostOf)
+    const created = await sandbox.create('west', 3, 'raft', undefined, { places: NAMES.map(place) })
+    expect(created.ok && sandbox.state(created.value.clusterId)).toMatchObject({
+      ok: true,
+      value: { timing: { tickMs, electionTicks: 10 } },
+    })
+    await sandbox.close()
+  },
+)

@@ -35,7 +35,11 @@ interface Wanted extends Placement {
 }
 
 /** Changes nothing. */
-export async function planCluster({ name, count, protocol, options, places = [], port: first, witnesses = 0, shards, commit }: Wanted, { hostOf, zoneOf, nowMs }: SandboxOptions, clusters: readonly ClusterFile[]): Promise<Result<ClusterFile, LifeCode>> {
+export async function planCluster(
+  { name, count, protocol, options, places = [], port: first, witnesses = 0, shards, commit }: Wanted,
+  { hostOf, zoneOf, nowMs }: SandboxOptions,
+  clusters: readonly ClusterFile[],
+): Promise<Result<ClusterFile, LifeCode>> {
   const founders: ClusterFile['founders'] = []
   const fixed = first === undefined ? {} : { port: first }
   for (let i = 1; i <= count + witnesses; i += 1) {
@@ -48,19 +52,37 @@ export async function planCluster({ name, count, protocol, options, places = [],
   const heard = places.length > 1 ? await hearEachOther(founders, hostOf) : ok(0)
   if (!heard.ok) return heard
   const file: ClusterFile = {
-    version: 2, clusterId: `sandbox-${randomUUID().slice(0, 8)}`, name, createdAtMs: nowMs(), running: false, protocol,
-    ...(options === undefined ? {} : { options }), founders, nodes: founders, nextNode: founders.length + 1, ...fixed, ...tickFor(heard.value),
+    version: 2,
+    clusterId: `sandbox-${randomUUID().slice(0, 8)}`,
+    name,
+    createdAtMs: nowMs(),
+    running: false,
+    protocol,
+    ...(options === undefined ? {} : { options }),
+    founders,
+    nodes: founders,
+    nextNode: founders.length + 1,
+    ...fixed,
+    ...tickFor(heard.value),
   }
   if (shards === undefined) return ok(file)
   const nodes = founders.map((each) => ({ id: each.nodeId, zone: zoneOf(file.clusterId, each) }))
   const [table, voters] = [firstTable(shards, nodes, commit), votersAmong(nodes)]
-  const members = founders.map((each) => (voters.includes(each.nodeId) ? each : { ...each, member: 'learner' as const }))
-  return table.ok ? ok({ ...file, founders: members, nodes: members, shards: { firstTable: table.value } }) : fail('start-failed', table.error.message, table.error.hint)
+  const members = founders.map((each) =>
+    voters.includes(each.nodeId) ? each : { ...each, member: 'learner' as const },
+  )
+  return table.ok
+    ? ok({ ...file, founders: members, nodes: members, shards: { firstTable: table.value } })
+    : fail('start-failed', table.error.message, table.error.hint)
 }
 
-export async function makeFiles(file: ClusterFile, { directory, hostOf }: SandboxOptions): Promise<Result<ClusterFile, LifeCode>> {
+export async function makeFiles(
+  file: ClusterFile,
+  { directory, hostOf }: SandboxOptions,
+): Promise<Result<ClusterFile, LifeCode>> {
   const home = homeOf(directory, file.clusterId)
-  // Comes first: if the console ends in the middle, the next one lists the cluster, and what lies on the hosts can be removed.
+  // Comes first: if the console ends in the middle, the next one lists the cluster, and what lies on the hosts can be
+  // removed.
   const begun = await writeClusterFile(home, file)
   if (!begun.ok) return begun
   const folders = file.founders.map((each) => memberFolder(file, each, hostOf))

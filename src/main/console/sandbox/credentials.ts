@@ -1,7 +1,8 @@
 /**
- * What the members and clients of a cluster prove with who they are, and the keys that a PBFT cluster signs with. The authority's own key and what the
- * clients use stay in the cluster's folder on the console's machine: no member gets them. Credentials that are missing or cannot be used, as in a cluster
- * of an earlier version, are made as the cluster starts. Signing keys are made once, as it is created: the others know a member by its key.
+ * What the members and clients of a cluster prove with who they are, and the keys that a PBFT cluster signs with. The
+ * authority's own key and what the clients use stay in the cluster's folder on the console's machine: no member gets
+ * them. Credentials that are missing or cannot be used, as in a cluster of an earlier version, are made as the cluster
+ * starts. Signing keys are made once, as it is created: the others know a member by its key.
  */
 import type { Result } from '../../../core/base'
 import { fail, ok, present } from '../../../core/base'
@@ -23,8 +24,15 @@ export interface MemberFolder {
   readonly folder: Folder
 }
 
-/** For a cluster none of whose members runs: all get credentials that belong together. `home` is the cluster's own folder. */
-export async function makeCredentials(home: Folder, clusterId: string, members: readonly MemberFolder[]): Promise<Result<null, HostCode>> {
+/**
+ * For a cluster none of whose members runs: all get credentials that belong together. `home` is the cluster's own
+ * folder.
+ */
+export async function makeCredentials(
+  home: Folder,
+  clusterId: string,
+  members: readonly MemberFolder[],
+): Promise<Result<null, HostCode>> {
   let authority = await findAuthority(home)
   if (authority === null) {
     const made = newAuthority()
@@ -32,15 +40,26 @@ export async function makeCredentials(home: Folder, clusterId: string, members: 
     if (!written.ok) return written
     authority = present(readAuthority(made), 'what was just made can be read')
   }
-  const issued = await Promise.all([issueToClients(authority, clusterId, home), ...members.map((member) => certify(authority, clusterId, 'peer', member))])
+  const issued = await Promise.all([
+    issueToClients(authority, clusterId, home),
+    ...members.map((member) => certify(authority, clusterId, 'peer', member)),
+  ])
   return issued.find((each) => !each.ok) ?? ok(null)
 }
 
 /** For a node that joins members that run: the authority has to be theirs. */
-export async function makeMemberCredentials(home: Folder, clusterId: string, member: MemberFolder): Promise<Result<null, HostCode>> {
+export async function makeMemberCredentials(
+  home: Folder,
+  clusterId: string,
+  member: MemberFolder,
+): Promise<Result<null, HostCode>> {
   const authority = await findAuthority(home)
   if (authority !== null) return certify(authority, clusterId, 'peer', member)
-  return fail('start-failed', `The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`, 'Stop the whole cluster and start it again: new keys are made then.')
+  return fail(
+    'start-failed',
+    `The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`,
+    'Stop the whole cluster and start it again: new keys are made then.',
+  )
 }
 
 export async function findAuthority(home: Folder): Promise<Authority | null> {
@@ -48,17 +67,34 @@ export async function findAuthority(home: Folder): Promise<Authority | null> {
   return text === null ? null : readAuthority(text)
 }
 
-/** For a load generator on another host. Its own key is made there; the one that clients of PBFT sign with is theirs together. */
-export async function makeLoadCredentials(home: Folder, clusterId: string, folder: Folder): Promise<Result<null, HostCode>> {
+/**
+ * For a load generator on another host. Its own key is made there; the one that clients of PBFT sign with is theirs
+ * together.
+ */
+export async function makeLoadCredentials(
+  home: Folder,
+  clusterId: string,
+  folder: Folder,
+): Promise<Result<null, HostCode>> {
   const authority = await findAuthority(home)
-  if (authority === null) return fail('start-failed', `The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`, 'Stop the whole cluster and start it again: new keys are made then.')
+  if (authority === null)
+    return fail(
+      'start-failed',
+      `The cluster's authority (${AUTHORITY_FILE}) is missing or cannot be used.`,
+      'Stop the whole cluster and start it again: new keys are made then.',
+    )
   const signingKey = await home.readPrivate(CLIENT_KEY_FILE)
   const written = signingKey === null ? ok(null) : await folder.write(CLIENT_KEY_FILE, signingKey)
   return written.ok ? certify(authority, clusterId, 'client', { nodeId: CLIENTS, folder }) : written
 }
 
 /** The key is made where it is used and never leaves that host. Only its public half comes here. */
-async function certify(authority: Authority, clusterId: string, kind: 'peer' | 'client', { nodeId: name, folder }: MemberFolder): Promise<Result<null, HostCode>> {
+async function certify(
+  authority: Authority,
+  clusterId: string,
+  kind: 'peer' | 'client',
+  { nodeId: name, folder }: MemberFolder,
+): Promise<Result<null, HostCode>> {
   const key = await folder.makeKey(KEY_FILE, 'p256')
   if (!key.ok) return key
   const found = await folder.readPrivate(CREDENTIALS_FILE)
@@ -70,8 +106,15 @@ async function certify(authority: Authority, clusterId: string, kind: 'peer' | '
 async function issueToClients(authority: Authority, clusterId: string, home: Folder): Promise<Result<null, HostCode>> {
   const text = await home.readPrivate(CREDENTIALS_FILE)
   const found = text === null ? null : parseCredentials(text)
-  const isTheirs = found?.ok === true && found.value.clusterId === clusterId && found.value.kind === 'client' && found.value.name === CLIENTS && authority.hasIssued(found.value)
-  return isTheirs ? ok(null) : home.write(CREDENTIALS_FILE, authority.issue({ clusterId, kind: 'client', name: CLIENTS }))
+  const isTheirs =
+    found?.ok === true &&
+    found.value.clusterId === clusterId &&
+    found.value.kind === 'client' &&
+    found.value.name === CLIENTS &&
+    authority.hasIssued(found.value)
+  return isTheirs
+    ? ok(null)
+    : home.write(CREDENTIALS_FILE, authority.issue({ clusterId, kind: 'client', name: CLIENTS }))
 }
 
 export interface PublicKeys {
@@ -81,7 +124,10 @@ export interface PublicKeys {
 }
 
 /** Makes the key pair of each member, and the one that the clients share. */
-export async function makeSigningKeys(home: Folder, members: readonly MemberFolder[]): Promise<Result<PublicKeys, HostCode>> {
+export async function makeSigningKeys(
+  home: Folder,
+  members: readonly MemberFolder[],
+): Promise<Result<PublicKeys, HostCode>> {
   const publicKeys: PublicKeys['publicKeys'] = []
   for (const { nodeId, folder } of members) {
     const made = await folder.makeKey(SIGNING_KEY_FILE, 'ed25519')
@@ -92,10 +138,15 @@ export async function makeSigningKeys(home: Folder, members: readonly MemberFold
   return clients.ok ? ok({ publicKeys, clientKey: clients.value }) : clients
 }
 
-/** Closes key files that others than their owner may read, and returns their paths: somebody may have copied the keys. */
+/**
+ * Closes key files that others than their owner may read, and returns their paths: somebody may have copied the keys.
+ */
 export async function closeSigningKeys(home: Folder, members: readonly MemberFolder[]): Promise<readonly string[]> {
   const open: string[] = []
-  for (const [folder, file] of [[home, CLIENT_KEY_FILE] as const, ...members.map((member) => [member.folder, SIGNING_KEY_FILE] as const)]) {
+  for (const [folder, file] of [
+    [home, CLIENT_KEY_FILE] as const,
+    ...members.map((member) => [member.folder, SIGNING_KEY_FILE] as const),
+  ]) {
     const found = await folder.protect(file)
     if (found.ok && found.value === 'open') open.push(folder.path(file))
   }

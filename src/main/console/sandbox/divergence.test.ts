@@ -12,11 +12,19 @@ function afterLoss(holders = ['n1']) {
   const host = {
     file: { nodes: ['n2', 'n3', ...holders].map((nodeId) => ({ nodeId })) } as ClusterFile,
     moment: () => momentOf([...latest.values()], expecting(['n2', 'n3', ...holders])),
-    remember: (file: ClusterFile) => { host.file = file },
+    remember: (file: ClusterFile) => {
+      host.file = file
+    },
   }
   const divergence = new Divergence(host)
-  const hears = (said: NodeObservation, by = divergence): string | undefined => latest.set(said.nodeId, by.judged(said)).get(said.nodeId)?.groups[0]?.lackedBy
-  for (const said of [...[...holders, 'n2'].map((id) => answered(id, at(7, 500))), leader('n3', at(8, 300)), answered('n2', at(7, 300))]) hears(said)
+  const hears = (said: NodeObservation, by = divergence): string | undefined =>
+    latest.set(said.nodeId, by.judged(said)).get(said.nodeId)?.groups[0]?.lackedBy
+  for (const said of [
+    ...[...holders, 'n2'].map((id) => answered(id, at(7, 500))),
+    leader('n3', at(8, 300)),
+    answered('n2', at(7, 300)),
+  ])
+    hears(said)
   return { host, divergence, hears }
 }
 

@@ -28,7 +28,12 @@ export interface Entry {
 }
 
 /** Resolves once the other consoles can see what was changed, or after a while. */
-export const published = ({ writing, copies }: Entry): Promise<void> => orAfter(writing.then(() => copies.settled()), SANDBOX_LIMITS.claimTimeoutMs, undefined)
+export const published = ({ writing, copies }: Entry): Promise<void> =>
+  orAfter(
+    writing.then(() => copies.settled()),
+    SANDBOX_LIMITS.claimTimeoutMs,
+    undefined,
+  )
 
 export const ending = () => fail('start-failed', 'The console is being stopped.')
 
@@ -37,5 +42,7 @@ export type Missing = 'not-a-sandbox'
 /** Says why a cluster has no entry. */
 export function notHere(clusterId: string, unreadable: FoundClusters['unreadable']): Result<never, Missing> {
   const found = unreadable.find(({ directory }) => path.basename(directory) === clusterId)
-  return found ? fail('not-a-sandbox', found.reason, `Use a console that can read ${found.directory}. Nothing there was changed.`) : fail('not-a-sandbox', 'This is not a local cluster.')
+  return found
+    ? fail('not-a-sandbox', found.reason, `Use a console that can read ${found.directory}. Nothing there was changed.`)
+    : fail('not-a-sandbox', 'This is not a local cluster.')
 }

@@ -1,4 +1,7 @@
-/** The faults in force: those of links, and those that lie in the members themselves, each with the id that undoes it. Pure. */
+/**
+ * The faults in force: those of links, and those that lie in the members themselves, each with the id that undoes it.
+ * Pure.
+ */
 import type { Fault, FaultInForce, Lie } from '../../../contract/sandbox'
 import { withoutNode } from './link-rules'
 import type { Node } from './node'
@@ -25,10 +28,17 @@ export interface LieInForce {
 }
 
 export function lieFaults(lies: ReadonlyMap<string, LieInForce>): readonly FaultInForce[] {
-  return [...lies].map(([nodeId, { lie, sinceMs }]) => ({ id: `${LIE}${nodeId}`, fault: { kind: 'lying', nodeId, lie }, sinceMs }))
+  return [...lies].map(([nodeId, { lie, sinceMs }]) => ({
+    id: `${LIE}${nodeId}`,
+    fault: { kind: 'lying', nodeId, lie },
+    sinceMs,
+  }))
 }
 
 export function nodeFaults(nodes: readonly Pick<Node, 'nodeId' | 'state' | 'sinceMs'>[]): readonly FaultInForce[] {
   return nodes.flatMap(({ nodeId, state, sinceMs }): FaultInForce[] =>
-    (state === 'paused' || state === 'killed' || state === 'stopped' ? [{ id: `${NODE_FAULT}${nodeId}`, fault: { kind: state, nodeId }, sinceMs }] : []))
+    state === 'paused' || state === 'killed' || state === 'stopped'
+      ? [{ id: `${NODE_FAULT}${nodeId}`, fault: { kind: state, nodeId }, sinceMs }]
+      : [],
+  )
 }

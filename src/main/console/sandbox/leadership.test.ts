@@ -6,11 +6,20 @@ import { fullestFirst } from './leadership'
 const at = (value: bigint) => ({ unit: 'entries', lineage: 'g', value }) as const
 const none = unknown('not-reported')
 const word = (nodeId: string, lastTerm: number | null, last: bigint, committed: bigint): NodeObservation => ({
-  ...said, nodeId, extras: lastTerm === null ? {} : { lastTerm },
-  groups: [{
-    groupId: 'g', role: 'follower', fence: { kind: 'raft-term', value: 9n }, leaderId: null, members: [], peers: [],
-    log: { firstAvailable: none, last: at(last), persisted: none, committed: at(committed), applied: none },
-  }],
+  ...said,
+  nodeId,
+  extras: lastTerm === null ? {} : { lastTerm },
+  groups: [
+    {
+      groupId: 'g',
+      role: 'follower',
+      fence: { kind: 'raft-term', value: 9n },
+      leaderId: null,
+      members: [],
+      peers: [],
+      log: { firstAvailable: none, last: at(last), persisted: none, committed: at(committed), applied: none },
+    },
+  ],
 })
 const order = (...words: NodeObservation[]): string[] => fullestFirst(words).map(({ nodeId }) => nodeId)
 

@@ -5,7 +5,10 @@ export const SANDBOX_LIMITS = {
   nodesMax: 9,
   /** A start that takes longer is answered; the state of the nodes tells how it goes on. */
   startAnswerMs: 10_000,
-  /** A process that ends while it starts, and says no reason, is started again after this long; each further time after twice as long. */
+  /**
+   * A process that ends while it starts, and says no reason, is started again after this long; each further time after
+   * twice as long.
+   */
   startRetryFirstMs: 1_000,
   startRetryMaxMs: 60_000,
   /** A node whose host was out of reach is tried again after so long. */
@@ -24,7 +27,10 @@ export const SANDBOX_LIMITS = {
   closeTimeoutMs: 3_000,
   /** A request that a node never answered is repeated after this long. */
   observeRepeatAfterMs: 10_000,
-  /** On a busy machine a node answers late. The next answer is waited for twice as long as the last one took, but no longer than this. */
+  /**
+   * On a busy machine a node answers late. The next answer is waited for twice as long as the last one took, but no
+   * longer than this.
+   */
   observePatienceMaxMs: 3_000,
   /** A deadline found this late says more of the console than of the node. */
   ownDelayMs: 250,
@@ -34,7 +40,10 @@ export const SANDBOX_LIMITS = {
   rolloutSpareTimeoutMs: 30_000,
   /** A member that was restarted has so long to catch up. */
   rolloutCatchUpTimeoutMs: 60_000,
-  /** After a start, or new options, the first choice is handed leadership within so long; then the first that answers is asked once more. */
+  /**
+   * After a start, or new options, the first choice is handed leadership within so long; then the first that answers is
+   * asked once more.
+   */
   preferredLeadTimeoutMs: 5_000,
   /** A node that is to replace a member has so long to catch up. */
   replaceCatchUpTimeoutMs: 60_000,

@@ -5,7 +5,16 @@ import { rulesFor } from './link-rules'
 
 const NODES = ['n1', 'n2', 'n3'] as const
 const link = (from: string, to: string, change: Partial<LinkFault> = {}): LinkFault => ({
-  kind: 'link', from, to, bothWays: false, cut: false, latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax: null, ...change,
+  kind: 'link',
+  from,
+  to,
+  bothWays: false,
+  cut: false,
+  latencyMs: 0,
+  jitterMs: 0,
+  loss: 0,
+  bytesPerSecondMax: null,
+  ...change,
 })
 
 describe('rulesFor', () => {
@@ -25,7 +34,9 @@ describe('rulesFor', () => {
       link('n1', 'n2', { latencyMs: 20, jitterMs: 1, loss: 0.5, bytesPerSecondMax: 5_000 }),
       link('n2', 'n1', { bothWays: true, latencyMs: 30, jitterMs: 2, loss: 0.5, bytesPerSecondMax: 9_000 }),
     ]
-    expect(rulesFor('n1', NODES, faults)).toEqual([{ to: 'n2', cut: false, latencyMs: 50, jitterMs: 3, loss: 0.75, bytesPerSecondMax: 5_000 }])
+    expect(rulesFor('n1', NODES, faults)).toEqual([
+      { to: 'n2', cut: false, latencyMs: 50, jitterMs: 3, loss: 0.75, bytesPerSecondMax: 5_000 },
+    ])
     expect(rulesFor('n1', NODES, [...faults, link('n1', 'n2', { cut: true })])[0]?.cut).toBe(true)
   })
 
@@ -37,10 +48,19 @@ describe('rulesFor', () => {
 
   it('does not depend on the order of the faults', () => {
     const node = fc.constantFrom(...NODES)
-    const someFault = fc.record({ from: node, to: node, bothWays: fc.boolean(), cut: fc.boolean(), latencyMs: fc.integer({ min: 0, max: 100 }) })
+    const someFault = fc
+      .record({
+        from: node,
+        to: node,
+        bothWays: fc.boolean(),
+        cut: fc.boolean(),
+        latencyMs: fc.integer({ min: 0, max: 100 }),
+      })
       .map((fault) => link(fault.from, fault.to, fault))
-    fc.assert(fc.property(fc.array(someFault, { maxLength: 6 }), node, (faults, from) => {
-      expect(rulesFor(from, NODES, faults)).toEqual(rulesFor(from, NODES, faults.toReversed()))
-    }))
+    fc.assert(
+      fc.property(fc.array(someFault, { maxLength: 6 }), node, (faults, from) => {
+        expect(rulesFor(from, NODES, faults)).toEqual(rulesFor(from, NODES, faults.toReversed()))
+      }),
+    )
   })
 })

@@ -32,10 +32,20 @@ function add(rule: LinkRule, fault: Fault, from: string): LinkRule {
 }
 
 function changesAnything(rule: LinkRule): boolean {
-  return rule.cut || rule.latencyMs > 0 || rule.jitterMs > 0 || rule.loss > 0 || rule.duplication !== undefined || rule.bytesPerSecondMax !== null
+  return (
+    rule.cut ||
+    rule.latencyMs > 0 ||
+    rule.jitterMs > 0 ||
+    rule.loss > 0 ||
+    rule.duplication !== undefined ||
+    rule.bytesPerSecondMax !== null
+  )
 }
 
-/** The rules of one node. A cut wins, latencies and jitters add, losses combine, the largest duplication and the smallest bandwidth hold. */
+/**
+ * The rules of one node. A cut wins, latencies and jitters add, losses combine, the largest duplication and the
+ * smallest bandwidth hold.
+ */
 export function rulesFor(nodeId: string, nodeIds: readonly string[], faults: readonly Fault[]): readonly LinkRule[] {
   const rules: LinkRule[] = []
   for (const to of nodeIds) {
@@ -56,6 +66,8 @@ export function namedIn(fault: Fault): readonly string[] {
 export function withoutNode(fault: Fault, nodeId: string): Fault | null {
   if (!namedIn(fault).includes(nodeId)) return fault
   if (fault.kind === 'link') return null
-  const groups = fault.groups.map((group) => group.filter((each) => each !== nodeId)).filter((group) => group.length > 0)
+  const groups = fault.groups
+    .map((group) => group.filter((each) => each !== nodeId))
+    .filter((group) => group.length > 0)
   return groups.length > 1 ? { kind: 'partition', groups } : null
 }

@@ -37,7 +37,14 @@ export class Load {
   constructor(options: LoadOptions) {
     this.options = options
     const settings = { ...LOAD_DEFAULTS, ratePerSecond: PROTOCOLS[options.protocol].easyRatePerSecond }
-    this.current = { clusterId: options.clusterId, running: false, settings, startedAtMs: null, samples: [], totals: NO_TOTALS }
+    this.current = {
+      clusterId: options.clusterId,
+      running: false,
+      settings,
+      startedAtMs: null,
+      samples: [],
+      totals: NO_TOTALS,
+    }
   }
 
   state(): LoadState {
@@ -68,7 +75,15 @@ export class Load {
       else if (message.kind === 'log') this.options.log[message.level](`${clusterId}/load: ${message.text}`)
     })
     process.onExit((exit) => this.ended(process, exit))
-    process.post({ kind: 'start-load', protocol, ...(this.options.isSharded === true && { isSharded: true }), members: members(), credentialsFile, ...(clientKeyFile === undefined ? {} : { clientKeyFile }), settings: this.current.settings })
+    process.post({
+      kind: 'start-load',
+      protocol,
+      ...(this.options.isSharded === true && { isSharded: true }),
+      members: members(),
+      credentialsFile,
+      ...(clientKeyFile === undefined ? {} : { clientKeyFile }),
+      settings: this.current.settings,
+    })
     // It was stopped while the process was being forked.
     if (!this.asked) await this.stop()
     return ok(null)
@@ -106,7 +121,9 @@ export class Load {
     const unasked = this.asked
     this.process = null
     this.asked = false
-    const why = this.current.reason || (unasked ? `The load generator ended by itself (${exit.signal ?? `exit code ${exit.code ?? 'unknown'}`}).` : '')
+    const why =
+      this.current.reason ||
+      (unasked ? `The load generator ended by itself (${exit.signal ?? `exit code ${exit.code ?? 'unknown'}`}).` : '')
     this.change({ running: false, startedAtMs: null, reason: why })
   }
 

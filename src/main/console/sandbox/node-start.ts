@@ -14,19 +14,42 @@ export function tickFor(roundTripMs: number): Pick<ClusterFile, 'tickMs'> {
   return tickMs > SANDBOX_TIMING.tickMs ? { tickMs } : {}
 }
 
-export const timingOf = ({ tickMs = SANDBOX_TIMING.tickMs }: Pick<ClusterFile, 'tickMs'>): NodeStart['timing'] => ({ ...SANDBOX_TIMING, tickMs })
+export const timingOf = ({ tickMs = SANDBOX_TIMING.tickMs }: Pick<ClusterFile, 'tickMs'>): NodeStart['timing'] => ({
+  ...SANDBOX_TIMING,
+  tickMs,
+})
 
-export const addressOf = (member: ClusterFileMember, hostOf: HostOf): PeerAddress => ({ nodeId: member.nodeId, host: hostOf(member).address, port: member.port })
+export const addressOf = (member: ClusterFileMember, hostOf: HostOf): PeerAddress => ({
+  nodeId: member.nodeId,
+  host: hostOf(member).address,
+  port: member.port,
+})
 
 export function nodeStart(file: ClusterFile, node: ClusterFile['nodes'][number], hostOf: HostOf): NodeStart {
   const { clusterId, protocol, options, founders, publicKeys, clientKey, proofs } = file
   const { nodeId, port, among, lived, refills } = node
   const { folder } = memberFolder(file, node, hostOf)
   return {
-    kind: 'start-node', clusterId, nodeId, directory: folder.path(), credentialsFile: folder.path(CREDENTIALS_FILE), hasLived: lived === true, listen: { host: hostOf(node).address, port },
+    kind: 'start-node',
+    clusterId,
+    nodeId,
+    directory: folder.path(),
+    credentialsFile: folder.path(CREDENTIALS_FILE),
+    hasLived: lived === true,
+    listen: { host: hostOf(node).address, port },
     members: (among ?? founders).map((each) => ({ ...addressOf(each, hostOf), member: each.member })),
-    protocol, options: optionsOf(protocol, options), forced: null, timing: timingOf(file),
-    keys: publicKeys === undefined ? null : { privateKeyFile: folder.path(SIGNING_KEY_FILE), publicKeys, ...(clientKey === undefined ? {} : { clientKey }) },
+    protocol,
+    options: optionsOf(protocol, options),
+    forced: null,
+    timing: timingOf(file),
+    keys:
+      publicKeys === undefined
+        ? null
+        : {
+            privateKeyFile: folder.path(SIGNING_KEY_FILE),
+            publicKeys,
+            ...(clientKey === undefined ? {} : { clientKey }),
+          },
     ...(file.recoveries === undefined ? {} : { recoveries: file.recoveries }),
     ...(file.shards && { shards: file.shards }),
     ...(proofs === undefined ? {} : { proofs }),

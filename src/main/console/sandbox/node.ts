@@ -15,8 +15,13 @@ export type LifeCode = HostCode | 'log-corrupt' | 'wrong-folder'
 export type NodeActionCode = LifeCode | 'wrong-state' | 'unsupported'
 
 const LIFE_CODE: Readonly<Record<AgentFailureCode, LifeCode>> = {
-  'port-in-use': 'port-in-use', 'no-space': 'no-space', 'wrong-folder': 'wrong-folder', 'log-corrupt': 'log-corrupt',
-  'disk-failed': 'start-failed', 'invariant-broken': 'start-failed', 'bad-start': 'start-failed',
+  'port-in-use': 'port-in-use',
+  'no-space': 'no-space',
+  'wrong-folder': 'wrong-folder',
+  'log-corrupt': 'log-corrupt',
+  'disk-failed': 'start-failed',
+  'invariant-broken': 'start-failed',
+  'bad-start': 'start-failed',
 }
 
 const stateAfter = ({ code }: Failure<LifeCode>): NodeProcessState => (code === 'log-corrupt' ? 'damaged' : 'failed')
@@ -110,7 +115,19 @@ export class Node {
 
   describe(): SandboxNode {
     const { nodeId, port, runsWith } = this
-    const all = { nodeId, member: this.options.member(), ...(this.goesOn && { host: this.options.host.name }), ...(this.isOutdated && { isOutdated: true as const }), address: this.options.host.address, port, state: this.current, pid: this.process?.pid ?? null, directory: this.startedWith.directory, restarts: this.restarts, runsWith }
+    const all = {
+      nodeId,
+      member: this.options.member(),
+      ...(this.goesOn && { host: this.options.host.name }),
+      ...(this.isOutdated && { isOutdated: true as const }),
+      address: this.options.host.address,
+      port,
+      state: this.current,
+      pid: this.process?.pid ?? null,
+      directory: this.startedWith.directory,
+      restarts: this.restarts,
+      runsWith,
+    }
     return this.why === null ? all : { ...all, reason: this.why }
   }
 
@@ -126,7 +143,8 @@ export class Node {
   }
 
   applyBehaviour(): void {
-    if (PROTOCOLS[this.startedWith.protocol].mayLie) this.process?.post({ kind: 'behave', behaviour: this.options.behaviour() })
+    if (PROTOCOLS[this.startedWith.protocol].mayLie)
+      this.process?.post({ kind: 'behave', behaviour: this.options.behaviour() })
   }
 
   trust(nodeId: string): void {
@@ -137,17 +155,25 @@ export class Node {
     this.process?.post({ kind: 'members', ...this.options.addresses() })
   }
 
-  /** Ready, or the reason why not; after a while it answers although the node is still starting: `state` and `reason` tell how it goes on. */
+  /**
+   * Ready, or the reason why not; after a while it answers although the node is still starting: `state` and `reason`
+   * tell how it goes on.
+   */
   async start(intent: 'run' | 'look' = 'run'): Promise<Result<null, LifeCode>> {
     return orAfter(this.untilReady(intent), SANDBOX_LIMITS.startAnswerMs, ok(null))
   }
 
   /**
-   * Ready, or the reason why not. Running already is fine. It takes as long as the process goes on reading its log, and a process that ends
-   * without giving a reason is started again.
+   * Ready, or the reason why not. Running already is fine. It takes as long as the process goes on reading its log, and
+   * a process that ends without giving a reason is started again.
    */
   async untilReady(intent: 'run' | 'look' = 'run'): Promise<Result<null, LifeCode>> {
-    if (this.options.isLost()) return fail('start-failed', `${this.nodeId} was given up, and the others may go on without it.`, 'Recover the cluster again.')
+    if (this.options.isLost())
+      return fail(
+        'start-failed',
+        `${this.nodeId} was given up, and the others may go on without it.`,
+        'Recover the cluster again.',
+      )
     // Asked for again, it is tried now.
     this.tryNow?.()
     if (this.starting) return this.starting
@@ -220,9 +246,14 @@ export class Node {
     return this.signal('paused', 'SIGCONT', 'running')
   }
 
-  private async signal(from: NodeProcessState, signal: 'SIGSTOP' | 'SIGCONT', to: NodeProcessState): Promise<Result<null, NodeActionCode>> {
+  private async signal(
+    from: NodeProcessState,
+    signal: 'SIGSTOP' | 'SIGCONT',
+    to: NodeProcessState,
+  ): Promise<Result<null, NodeActionCode>> {
     const { process } = this
-    if (this.current !== from || !process) return fail('wrong-state', `Node ${this.nodeId} is ${this.current}, not ${from}.`)
+    if (this.current !== from || !process)
+      return fail('wrong-state', `Node ${this.nodeId} is ${this.current}, not ${from}.`)
     const sent = await process.signal(signal)
     // Meanwhile the process may have ended.
     if (sent.ok && this.process === process && this.current === from) this.become(to, null)
@@ -242,7 +273,11 @@ export class Node {
     this.intent = intent
     // What an operator forced is done once: whether it was done is for the operator to see.
     const isForced = this.forced !== null
-    for (let waitMs: number = SANDBOX_LIMITS.startRetryFirstMs; ; waitMs = Math.min(waitMs * 2, SANDBOX_LIMITS.startRetryMaxMs)) {
+    for (
+      let waitMs: number = SANDBOX_LIMITS.startRetryFirstMs;
+      ;
+      waitMs = Math.min(waitMs * 2, SANDBOX_LIMITS.startRetryMaxMs)
+    ) {
       if (!this.isUnseen) this.become('starting', null)
       const outcome = await this.attempt()
       if (outcome.ok || isForced || !this.endedWithoutReason()) return outcome
@@ -279,7 +314,9 @@ export class Node {
     this.failure = null
     this.isStuck = false
     const [{ host }, name] = [this.options, `${this.startedWith.clusterId}/${this.nodeId}`]
-    const forked = await (this.intent === 'look' ? host.find?.(name) ?? fail('start-failed', 'It ended with its console.') : host.start(name))
+    const forked = await (this.intent === 'look'
+      ? (host.find?.(name) ?? fail('start-failed', 'It ended with its console.'))
+      : host.start(name))
     if (!forked.ok) {
       this.failure = forked.error
       const isUnreached = isOutOfReach(forked.error.code)
@@ -322,7 +359,9 @@ export class Node {
     })
     process.onMessage(this.options.onMessage)
     process.onExit((exit) => this.ended(process, exit))
-    process.onReturn?.(() => { if (this.process === null && this.isWanted()) void this.untilReady() })
+    process.onReturn?.(() => {
+      if (this.process === null && this.isWanted()) void this.untilReady()
+    })
     if (this.intent !== 'look') this.configure(process)
     const result = await outcome
     silence.close()
@@ -332,11 +371,21 @@ export class Node {
     const owner = await host.portOwner(this.port)
     const message = `Port ${this.port} on ${host.address} is in use${owner === null ? '' : ` by ${owner}`}.`
     this.become('failed', message)
-    return fail('port-in-use', message, 'End that process and start the node again, or delete this cluster and create a new one, which chooses other ports.')
+    return fail(
+      'port-in-use',
+      message,
+      'End that process and start the node again, or delete this cluster and create a new one, which chooses other ports.',
+    )
   }
 
   private configure(process: Agent): void {
-    if (process.startedWith === null) process.post({ ...this.startedWith, forced: null, ...this.forced, ...(this.restartedTerm === null ? {} : { restartedTerm: this.restartedTerm }) })
+    if (process.startedWith === null)
+      process.post({
+        ...this.startedWith,
+        forced: null,
+        ...this.forced,
+        ...(this.restartedTerm === null ? {} : { restartedTerm: this.restartedTerm }),
+      })
     this.forced = null
     this.restartedTerm = null
     // Before it opens a socket: faults that are in force hold from its first message on.
@@ -378,12 +427,19 @@ export class Node {
     if (this.intent === 'stop') this.become('stopped', null)
     else if (this.intent === 'kill') this.become('killed', null)
     else if (this.failure) this.become(stateAfter(this.failure), this.failure.message)
-    else if (this.isStuck) this.become('failed', `The process said nothing for ${AGENT_LIMITS.startSilenceMs / 1000} s while it started, and was ended.`)
+    else if (this.isStuck)
+      this.become(
+        'failed',
+        `The process said nothing for ${AGENT_LIMITS.startSilenceMs / 1000} s while it started, and was ended.`,
+      )
     else if (exit.why !== undefined) this.become('failed', exit.why)
     else if (this.goesOn && exit.code === 0) this.become('stopped', 'Another console has stopped it.')
     else if (exit.signal === 'SIGKILL') this.become('killed', 'The process was killed from outside (SIGKILL).')
     else this.become('failed', `The process ended by itself (${exit.signal ?? `exit code ${exit.code ?? 'unknown'}`}).`)
-    const failure = this.failure ?? { code: 'start-failed', message: this.why ?? `Node ${this.nodeId} was ${this.current} while it started.` }
+    const failure = this.failure ?? {
+      code: 'start-failed',
+      message: this.why ?? `Node ${this.nodeId} was ${this.current} while it started.`,
+    }
     this.started?.({ ok: false, error: failure })
     for (const waiter of this.exitWaiters.splice(0)) waiter()
     if (exit.why !== undefined && this.intent === 'run') this.comeBack()

@@ -8,11 +8,29 @@ import { askRound, NodePoll } from './poll'
 it('a quiet node is asked in every second round, until it has a request', async () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  const about = { clusterId: 'c', nodeId: 'n1', name: 'n1', atMs: 0, source: { endpoint: 'n1', path: 'process' } } as const
+  const about = {
+    clusterId: 'c',
+    nodeId: 'n1',
+    name: 'n1',
+    atMs: 0,
+    source: { endpoint: 'n1', path: 'process' },
+  } as const
   let vitals: Vitals = { 'requests-per-second': 0 }
-  const post = ({ id }: { id: number }) => setTimeout(() => poll.receive({ kind: 'observation', id, observation: { ...silentObservation(about, 'unknown', ''), reachability: 'ok', vitals } }))
+  const post = ({ id }: { id: number }) =>
+    setTimeout(() =>
+      poll.receive({
+        kind: 'observation',
+        id,
+        observation: { ...silentObservation(about, 'unknown', ''), reachability: 'ok', vitals },
+      }),
+    )
   const onObservation = vi.fn()
-  const poll: NodePoll = new NodePoll({ clusterId: 'c', node: { ...about, state: 'running', host: {}, post } as unknown as Node, nowMs: Date.now, onObservation })
+  const poll: NodePoll = new NodePoll({
+    clusterId: 'c',
+    node: { ...about, state: 'running', host: {}, post } as unknown as Node,
+    nowMs: Date.now,
+    onObservation,
+  })
   async function answersIn(rounds: number, everyMs: number): Promise<number> {
     onObservation.mockClear()
     for (let round = 0; round < rounds; round++) {
@@ -35,11 +53,21 @@ it('a lost route is reported before the last answer of a quiet node is stale, an
   const about = { clusterId: 'c', nodeId: 'n1', name: 'n1', atMs: 0, source: { endpoint: 'n1', path: 'ssh' } } as const
   const observation: NodeObservation = { ...silentObservation(about, 'unknown', ''), reachability: 'ok' }
   let lost: RouteBreak | null = { host: 'jump1', code: 'not-reached', message: 'jump1 does not answer over SSH.' }
-  const post = ({ id }: { id: number }) => lost !== null || setTimeout(() => poll.receive({ kind: 'observation', id, observation }))
-  const route = { connectedAtMs: -1, findBreak: (ms: number) => new Promise((resolve) => void (lost === null ? resolve(null) : setTimeout(resolve, ms, lost))) }
+  const post = ({ id }: { id: number }) =>
+    lost !== null || setTimeout(() => poll.receive({ kind: 'observation', id, observation }))
+  const route = {
+    connectedAtMs: -1,
+    findBreak: (ms: number) =>
+      new Promise((resolve) => void (lost === null ? resolve(null) : setTimeout(resolve, ms, lost))),
+  }
   const seen: NodeObservation[] = []
   const node = { ...about, state: 'running', host: { route }, post } as unknown as Node
-  const poll: NodePoll = new NodePoll({ clusterId: 'c', node, nowMs: Date.now, onObservation: (each) => void seen.push(each) })
+  const poll: NodePoll = new NodePoll({
+    clusterId: 'c',
+    node,
+    nowMs: Date.now,
+    onObservation: (each) => void seen.push(each),
+  })
   poll.start()
   // A quiet node is asked a second after its last answer.
   await vi.advanceTimersByTimeAsync(DEFAULT_THRESHOLDS.staleAfterMs - 1_000)

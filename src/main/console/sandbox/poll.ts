@@ -27,14 +27,23 @@ interface Asked {
   late: boolean
 }
 
-/** A node is quiet after this time without a request or a change. A round is left out only where rounds are at most `roundMsMax` apart. */
+/**
+ * A node is quiet after this time without a request or a change. A round is left out only where rounds are at most
+ * `roundMsMax` apart.
+ */
 const QUIET = { afterMs: 10_000, roundMsMax: 750 } as const
 
-/** The share of a node's time to answer that its host gets afterwards. Both together stay below the age at which answers are stale. */
+/**
+ * The share of a node's time to answer that its host gets afterwards. Both together stay below the age at which answers
+ * are stale.
+ */
 const ROUTE_SHARE = 0.75
 const CONNECTING = 'The console is connecting to its host.'
 
-/** One round of a cluster. While all its nodes are quiet, every second round is left out: answering is most of what they cost. */
+/**
+ * One round of a cluster. While all its nodes are quiet, every second round is left out: answering is most of what they
+ * cost.
+ */
 export function askRound(polls: readonly NodePoll[]): void {
   const isLeftOut = polls.every((poll) => poll.mayWait())
   for (const poll of polls) {
@@ -56,7 +65,10 @@ export class NodePoll {
   /** What was last found wrong with the route to its host; null once the node is asked over a working one. */
   private lastBreak: RouteBreak | null = null
   private isChecking = false
-  /** Until then a node that was left running is not reported as unknown: its first answer would look like a change. By `performance.now()`. */
+  /**
+   * Until then a node that was left running is not reported as unknown: its first answer would look like a change. By
+   * `performance.now()`.
+   */
   private graceEndsAtMs: number
   private lastAskedAtMs = -Infinity
   /** How long an answer may take before silence is reported: longer for a node that has just answered slowly. */
@@ -109,7 +121,8 @@ export class NodePoll {
 
   mayWait(): boolean {
     const nowMs = performance.now()
-    const isQuiet = this.same !== null && nowMs - this.same.sinceMs >= QUIET.afterMs && this.options.node.state === 'running'
+    const isQuiet =
+      this.same !== null && nowMs - this.same.sinceMs >= QUIET.afterMs && this.options.node.state === 'running'
     return isQuiet && !this.hasWaited && this.asked === null && nowMs - this.lastAskedAtMs <= QUIET.roundMsMax
   }
 
@@ -157,11 +170,18 @@ export class NodePoll {
     this.asked = this.lastBreak = null
     this.graceEndsAtMs = 0
     const waitedMs = performance.now() - asked.sentAtMs
-    this.patienceMs = Math.min(Math.max(AGENT_LIMITS.observeTimeoutMs, 2 * waitedMs), SANDBOX_LIMITS.observePatienceMaxMs)
+    this.patienceMs = Math.min(
+      Math.max(AGENT_LIMITS.observeTimeoutMs, 2 * waitedMs),
+      SANDBOX_LIMITS.observePatienceMaxMs,
+    )
     // It was paused and lives again: how long that took is no round trip.
     if (asked.late && waitedMs > SANDBOX_LIMITS.observePatienceMaxMs) return this.ask()
-    const gist = [said.groups.map(({ role, fence, log }) => [role, fence, log]), said.links.map(({ connected }) => connected)]
-    if (said.vitals?.['requests-per-second'] !== 0 || diff(this.same?.gist, gist) !== undefined) this.same = { gist, sinceMs: performance.now() }
+    const gist = [
+      said.groups.map(({ role, fence, log }) => [role, fence, log]),
+      said.links.map(({ connected }) => connected),
+    ]
+    if (said.vitals?.['requests-per-second'] !== 0 || diff(this.same?.gist, gist) !== undefined)
+      this.same = { gist, sinceMs: performance.now() }
     const rttMs = Math.round(waitedMs * 1000) / 1000
     const about = this.about()
     // The node read its clock at some time of the wait, which includes the console's own delay.
@@ -207,19 +227,25 @@ export class NodePoll {
 
   private tellTimeout(): void {
     const paused = this.options.node.state === 'paused'
-    const reason = paused ? 'The process is paused and does not answer.' : `It did not answer within ${Math.round(this.patienceMs)} ms.`
+    const reason = paused
+      ? 'The process is paused and does not answer.'
+      : `It did not answer within ${Math.round(this.patienceMs)} ms.`
     this.options.onObservation(silentObservation(this.about(), 'timeout', reason))
   }
 
   private tellBreak(found: RouteBreak): void {
     this.lastBreak = found
-    this.options.onObservation({ ...silentObservation(this.about(), 'tunnel-down', found.message), unreachedHost: found.host })
+    this.options.onObservation({
+      ...silentObservation(this.about(), 'tunnel-down', found.message),
+      unreachedHost: found.host,
+    })
   }
 
   private tellUnseen(): void {
     const { node } = this.options
     const { route } = node.host
-    if (route === undefined || (node.reason === null && performance.now() < this.graceEndsAtMs)) return this.tellUnknown(node.reason ?? CONNECTING)
+    if (route === undefined || (node.reason === null && performance.now() < this.graceEndsAtMs))
+      return this.tellUnknown(node.reason ?? CONNECTING)
     void this.checkRoute(route).then((found) => {
       if (found === undefined || !node.isUnseen) return
       // The route may be back before the node is tried again.
@@ -230,16 +256,24 @@ export class NodePoll {
   }
 
   private tellUnknown(reason: string): void {
-    if (performance.now() >= this.graceEndsAtMs || this.options.node.reason !== null) this.options.onObservation(silentObservation(this.about(), 'unknown', reason))
+    if (performance.now() >= this.graceEndsAtMs || this.options.node.reason !== null)
+      this.options.onObservation(silentObservation(this.about(), 'unknown', reason))
   }
 
   private tellAbsence(): void {
     const { node, onObservation } = this.options
-    if (node.goesOn && node.state === 'starting' && node.runsWith === null && node.reason === null) this.tellUnknown(CONNECTING)
+    if (node.goesOn && node.state === 'starting' && node.runsWith === null && node.reason === null)
+      this.tellUnknown(CONNECTING)
     else if (node.state === 'starting') this.tellUnknown(node.reason ?? 'The process is starting.')
-    else if (node.state === 'stopped') onObservation(silentObservation(this.about(), 'stopped', node.reason ?? 'The process was stopped.'))
-    else if (node.state === 'damaged') onObservation(silentObservation(this.about(), 'damaged', node.reason ?? 'Its log is damaged.'))
-    else if (node.failure?.code === NO_SPACE) onObservation({ ...silentObservation(this.about(), 'ended', node.failure.message), alarms: [{ code: NO_SPACE, text: node.failure.message }] })
+    else if (node.state === 'stopped')
+      onObservation(silentObservation(this.about(), 'stopped', node.reason ?? 'The process was stopped.'))
+    else if (node.state === 'damaged')
+      onObservation(silentObservation(this.about(), 'damaged', node.reason ?? 'Its log is damaged.'))
+    else if (node.failure?.code === NO_SPACE)
+      onObservation({
+        ...silentObservation(this.about(), 'ended', node.failure.message),
+        alarms: [{ code: NO_SPACE, text: node.failure.message }],
+      })
     else onObservation(silentObservation(this.about(), 'ended', node.reason ?? 'The process was killed.'))
   }
 }

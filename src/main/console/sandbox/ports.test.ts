@@ -5,11 +5,29 @@ import type { ClusterFile, ClusterFileMember, HostOf } from './cluster-file'
 import { choosePort } from './ports'
 
 const NGINX_PORT = 8_080
-const hostOf: HostOf = ({ host }) => madeUpHost('/nowhere', async () => fail('start-failed', 'Nothing is started here.'), {
-  ...host, portOwner: async () => 'process 12 (nginx)', holdPort: async (port) => (port === NGINX_PORT ? fail('port-in-use', 'listen EADDRINUSE') : ok(null)),
+const hostOf: HostOf = ({ host }) =>
+  madeUpHost('/nowhere', async () => fail('start-failed', 'Nothing is started here.'), {
+    ...host,
+    portOwner: async () => 'process 12 (nginx)',
+    holdPort: async (port) => (port === NGINX_PORT ? fail('port-in-use', 'listen EADDRINUSE') : ok(null)),
+  })
+const on = (name: string, port = 0): ClusterFileMember => ({
+  nodeId: 'n1',
+  member: 'voter',
+  port,
+  host: { name, address: name, directory: '/clusters' },
 })
-const on = (name: string, port = 0): ClusterFileMember => ({ nodeId: 'n1', member: 'voter', port, host: { name, address: name, directory: '/clusters' } })
-const east: ClusterFile = { version: 2, clusterId: 'east', name: 'east', createdAtMs: 0, running: false, protocol: 'raft', founders: [], nodes: [on('db1', 7_500), on('db2', 7_400)], nextNode: 3 }
+const east: ClusterFile = {
+  version: 2,
+  clusterId: 'east',
+  name: 'east',
+  createdAtMs: 0,
+  running: false,
+  protocol: 'raft',
+  founders: [],
+  nodes: [on('db1', 7_500), on('db2', 7_400)],
+  nextNode: 3,
+}
 
 test.each([
   [7_400, [on('db3', 7_400)], 7_400],
@@ -25,11 +43,17 @@ test.each([
 
 test('a cluster whose port is taken is not created, and its host is let go', async () => {
   const host = { ...hostOf(on('db1')), close: vi.fn() }
-  const created = await sandboxIn('/nowhere', () => host).create('west', 3, 'raft', undefined, { places: [{ name: 'db1', address: 'db1', directory: '/clusters' }], port: NGINX_PORT - 2 })
+  const created = await sandboxIn('/nowhere', () => host).create('west', 3, 'raft', undefined, {
+    places: [{ name: 'db1', address: 'db1', directory: '/clusters' }],
+    port: NGINX_PORT - 2,
+  })
   expect(created).toMatchObject({ ok: false, error: { code: 'port-in-use' } })
   expect(host.close).toHaveBeenCalledOnce()
 })
 
 test.each(['0.0.0.0', '::', '0', '0x0', '0:0:0:0:0:ffff:0:0'])('no member listens on %s', async (address) => {
-  expect(await choosePort(on(address), { nodes: [] }, [], hostOf)).toMatchObject({ ok: false, error: { message: expect.stringContaining('all addresses') as string } })
+  expect(await choosePort(on(address), { nodes: [] }, [], hostOf)).toMatchObject({
+    ok: false,
+    error: { message: expect.stringContaining('all addresses') as string },
+  })
 })

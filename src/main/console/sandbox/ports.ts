@@ -8,22 +8,47 @@ import type { ClusterFile, ClusterFileMember, HostOf, Placed } from './cluster-f
 const ALL_ADDRESSES = /^([0:]+ffff:)?(0x|[0.:])+(%.*)?$/i
 
 /**
- * Returns any free port, unless the cluster has a fixed one: then that one, or the next that none of its members has on the same host.
+ * Returns any free port, unless the cluster has a fixed one: then that one, or the next that none of its members has on
+ * the same host.
  * @param clusters all of this console: a stopped member does not listen, and needs its port again
  */
-export async function choosePort(member: Placed, cluster: Pick<ClusterFile, 'port' | 'nodes'>, clusters: readonly ClusterFile[], hostOf: HostOf): Promise<Result<number, HostCode>> {
+export async function choosePort(
+  member: Placed,
+  cluster: Pick<ClusterFile, 'port' | 'nodes'>,
+  clusters: readonly ClusterFile[],
+  hostOf: HostOf,
+): Promise<Result<number, HostCode>> {
   const host = hostOf(member)
-  if (ALL_ADDRESSES.test(host.address)) return fail('start-failed', `${host.address} means all addresses of ${host.name}.`, 'Name the one address that the hosts use among themselves.')
-  if (cluster.port === undefined) return host.freePort(new Set([cluster, ...clusters].flatMap(({ nodes }) => nodes.map(({ port }) => port))))
+  if (ALL_ADDRESSES.test(host.address))
+    return fail(
+      'start-failed',
+      `${host.address} means all addresses of ${host.name}.`,
+      'Name the one address that the hosts use among themselves.',
+    )
+  if (cluster.port === undefined)
+    return host.freePort(new Set([cluster, ...clusters].flatMap(({ nodes }) => nodes.map(({ port }) => port))))
   let { port } = cluster
   const hasPort = (each: ClusterFileMember): boolean => each.port === port && hostOf(each).address === host.address
   while (cluster.nodes.some(hasPort)) port += 1
-  if (port > PORT_MAX) return fail('port-in-use', `No port after ${cluster.port} is left on ${host.name}.`, 'Choose a lower port, or another host.')
-  const inUse = (owner: string) => fail('port-in-use', `Port ${port} on ${host.name} is in use by ${owner}.`, 'Free that port, or choose another port or host.')
+  if (port > PORT_MAX)
+    return fail(
+      'port-in-use',
+      `No port after ${cluster.port} is left on ${host.name}.`,
+      'Choose a lower port, or another host.',
+    )
+  const inUse = (owner: string) =>
+    fail(
+      'port-in-use',
+      `Port ${port} on ${host.name} is in use by ${owner}.`,
+      'Free that port, or choose another port or host.',
+    )
   const other = clusters.find(({ nodes }) => nodes.some(hasPort))
   if (other !== undefined) return inUse(`the cluster ${other.name}`)
   const held = await host.holdPort(port, true)
-  if (!held.ok) return held.error.message.includes('EADDRINUSE') ? inUse((await host.portOwner(port)) ?? 'a process that the host does not name') : held
+  if (!held.ok)
+    return held.error.message.includes('EADDRINUSE')
+      ? inUse((await host.portOwner(port)) ?? 'a process that the host does not name')
+      : held
   await host.holdPort(port, false)
   return ok(port)
 }

@@ -1,4 +1,7 @@
-/** Leadership goes to the member that is preferred. Elections alone do not see to that: whoever was up first may have won the first one. */
+/**
+ * Leadership goes to the member that is preferred. Elections alone do not see to that: whoever was up first may have
+ * won the first one.
+ */
 import type { ClusterMoment } from '../../../core/observation'
 import { derive, leaderOf } from '../../../core/observe'
 import type { Cluster } from './cluster'
@@ -9,8 +12,8 @@ import { electable, preferredLeader } from './rollout-rules'
 export const preferredIn = ({ file }: Cluster): readonly string[] => file.options?.prefer ?? []
 
 /**
- * Once somebody leads and the first choice answers, and again where that came to nothing, as it may on a busy machine; at last once more, to the first
- * that answers then.
+ * Once somebody leads and the first choice answers, and again where that came to nothing, as it may on a busy machine;
+ * at last once more, to the first that answers then.
  */
 export async function handToPreferred(cluster: Cluster, isWanted = () => true): Promise<void> {
   const endMs = performance.now() + SANDBOX_LIMITS.preferredLeadTimeoutMs
@@ -18,7 +21,7 @@ export async function handToPreferred(cluster: Cluster, isWanted = () => true): 
     const moment = await cluster.observeAnew()
     if (cluster.phase !== 'running' || !isWanted()) return
     const isLast = performance.now() >= endMs
-    if (await isHanded(cluster, moment, isLast) || isLast) return
+    if ((await isHanded(cluster, moment, isLast)) || isLast) return
     await new Promise((resolve) => setTimeout(resolve, SANDBOX_LIMITS.leaderSearchEveryMs))
   }
 }

@@ -4,9 +4,17 @@ import { Proofs } from './proofs'
 
 it('what is in the file of a cluster and proves nothing is dropped', () => {
   let file = {
-    clusterId: 'c', founders: ['n1', 'n2', 'n3', 'n4'].map((nodeId) => ({ nodeId })), publicKeys: [],
+    clusterId: 'c',
+    founders: ['n1', 'n2', 'n3', 'n4'].map((nodeId) => ({ nodeId })),
+    publicKeys: [],
     proofs: ['', 'AAAA', 'not base64'].map((proof, i) => ({ nodeId: `n${i + 1}`, text: 'It lied.', proof })),
   } as unknown as ClusterFile
-  new Proofs({ file: () => file, remember: (next) => { file = next }, nowMs: () => 0 }).check()
+  new Proofs({
+    file: () => file,
+    remember: (next) => {
+      file = next
+    },
+    nowMs: () => 0,
+  }).check()
   expect(file.proofs).toBeUndefined()
 })

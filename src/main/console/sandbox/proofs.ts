@@ -1,6 +1,7 @@
 /**
- * What members of a PBFT cluster proved of each other. A proof holds for ever, and not on the word of who shows it: it is checked here with the keys of
- * the cluster. What does not hold stays an accusation, which may be invented, and fades.
+ * What members of a PBFT cluster proved of each other. A proof holds for ever, and not on the word of who shows it: it
+ * is checked here with the keys of the cluster. What does not hold stays an accusation, which may be invented, and
+ * fades.
  */
 import { createPublicKey, verify } from 'node:crypto'
 import { fail, ok, type Result } from '../../../core/base'
@@ -31,7 +32,8 @@ export class Proofs {
   judged({ alarms, atMs }: NodeObservation): readonly Alarm[] {
     const file = this.host.file()
     // An answer may have been on its way when its subject was trusted again.
-    const isOld = ({ about = '' }: Alarm): boolean => atMs - (this.trustedAtMs.get(about) ?? -Infinity) < AGENT_LIMITS.observeTimeoutMs
+    const isOld = ({ about = '' }: Alarm): boolean =>
+      atMs - (this.trustedAtMs.get(about) ?? -Infinity) < AGENT_LIMITS.observeTimeoutMs
     const held = this.held(file, alarms).filter((alarm) => !isOld(alarm))
     const known = file.proofs ?? []
     const proofs = withProofs(known, held)
@@ -43,7 +45,8 @@ export class Proofs {
   check(): void {
     const { proofs, ...rest } = this.host.file()
     const held = proofs?.filter(({ nodeId, proof }) => this.liarOf(this.host.file(), proof) === nodeId)
-    if (held?.length !== proofs?.length) this.host.remember(held === undefined || held.length === 0 ? rest : { ...rest, proofs: held })
+    if (held?.length !== proofs?.length)
+      this.host.remember(held === undefined || held.length === 0 ? rest : { ...rest, proofs: held })
   }
 
   trust(nodeId: string): Result<null, 'wrong-state'> {
@@ -59,7 +62,9 @@ export class Proofs {
   private held(file: ClusterFile, alarms: readonly Alarm[]): readonly Alarm[] {
     return alarms.map((alarm) => {
       const { proof, ...accusation } = alarm
-      return proof === undefined || (alarm.about !== undefined && this.liarOf(file, proof) === alarm.about) ? alarm : accusation
+      return proof === undefined || (alarm.about !== undefined && this.liarOf(file, proof) === alarm.about)
+        ? alarm
+        : accusation
     })
   }
 
@@ -69,9 +74,22 @@ export class Proofs {
     const keys = new Map(publicKeys.map(({ nodeId, key }) => [nodeId, key]))
     const isSigned = (nodeId: string, bytes: Uint8Array, signature: Uint8Array): boolean => {
       const key = keys.get(nodeId)
-      return key !== undefined && verify(null, bytes, createPublicKey({ key: Buffer.from(key, 'base64'), format: 'der', type: 'spki' }), signature)
+      return (
+        key !== undefined &&
+        verify(
+          null,
+          bytes,
+          createPublicKey({ key: Buffer.from(key, 'base64'), format: 'der', type: 'spki' }),
+          signature,
+        )
+      )
     }
-    const liar = provenLiar(clusterId, founders.map(({ nodeId }) => nodeId), isSigned, Buffer.from(proof, 'base64'))
+    const liar = provenLiar(
+      clusterId,
+      founders.map(({ nodeId }) => nodeId),
+      isSigned,
+      Buffer.from(proof, 'base64'),
+    )
     if (this.checked.size >= CHECKED_MAX) this.checked.clear()
     this.checked.set(proof, liar)
     return liar
@@ -81,6 +99,9 @@ export class Proofs {
 /** One for each liar: `known` first, then what `alarms` add. The same list where they add nothing. */
 function withProofs(known: readonly LieProof[], alarms: readonly Alarm[]): readonly LieProof[] {
   const added = alarms.flatMap(({ about, text, proof }) =>
-    (about === undefined || proof === undefined || known.some(({ nodeId }) => nodeId === about) ? [] : [{ nodeId: about, text, proof }]))
+    about === undefined || proof === undefined || known.some(({ nodeId }) => nodeId === about)
+      ? []
+      : [{ nodeId: about, text, proof }],
+  )
   return added.length === 0 ? known : [...known, ...added]
 }

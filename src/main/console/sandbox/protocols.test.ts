@@ -22,20 +22,30 @@ let prepare: (agent: FakeAgent) => void
 let membersTold: number
 
 const log = (text: string): void => void logged.push(text)
-const make = (): Sandbox => askedSandbox(onTestFinished, directory, () => host, { log: { info: log, warn: log, error: log }, onMembers: () => void (membersTold += 1) })
+const make = (): Sandbox =>
+  askedSandbox(onTestFinished, directory, () => host, {
+    log: { info: log, warn: log, error: log },
+    onMembers: () => void (membersTold += 1),
+  })
 
 beforeEach(() => {
   logged = []
   membersTold = 0
   prepare = () => {}
-  ;({ directory, host, agents } = madeUpHome(onTestFinished, (pid, name) => new FakeAgent(pid, name), (agent) => prepare(agent)))
+  ;({ directory, host, agents } = madeUpHome(
+    onTestFinished,
+    (pid, name) => new FakeAgent(pid, name),
+    (agent) => prepare(agent),
+  ))
   sandbox = make()
 })
 
 const running = (protocol: ProtocolName, nodes: number): Promise<string> => startCluster(sandbox, protocol, nodes)
-const agentOf = (nodeId: string): FakeAgent => agents.findLast((agent) => agent.name.endsWith(`/${nodeId}`)) as FakeAgent
+const agentOf = (nodeId: string): FakeAgent =>
+  agents.findLast((agent) => agent.name.endsWith(`/${nodeId}`)) as FakeAgent
 const heard = (nodeId: string, kind: string) => agentOf(nodeId).heard.filter((message) => message.kind === kind)
-const fileOf = (clusterId: string): unknown => JSON.parse(readFileSync(path.join(directory, clusterId, 'cluster.json'), 'utf8'))
+const fileOf = (clusterId: string): unknown =>
+  JSON.parse(readFileSync(path.join(directory, clusterId, 'cluster.json'), 'utf8'))
 const stateOf = (clusterId: string) => stateIn(sandbox, clusterId)
 
 const FOUR = ['n1', 'n2', 'n3', 'n4']
@@ -43,23 +53,47 @@ const FOUR = ['n1', 'n2', 'n3', 'n4']
 async function leads(leader: string, voters: readonly string[], learners: readonly string[] = []): Promise<void> {
   for (const id of [...voters, ...learners]) {
     const agent = agentOf(id)
-    agent.word = wordOf(id, leader, [...voters.map((each) => [each, 'voter'] as const), ...learners.map((each) => [each, 'learner'] as const)])
+    agent.word = wordOf(id, leader, [
+      ...voters.map((each) => [each, 'voter'] as const),
+      ...learners.map((each) => [each, 'learner'] as const),
+    ])
     agent.outcome = id === leader ? { kind: 'done' } : { kind: 'not-leader', leaderId: leader }
     agent.say({ kind: 'changed' })
   }
-  await expect.poll(() => sandbox.expected([...new Set(agents.map(({ name }) => name.split('/')[0] ?? ''))][0] ?? '').length).toBeGreaterThan(0)
+  await expect
+    .poll(() => sandbox.expected([...new Set(agents.map(({ name }) => name.split('/')[0] ?? ''))][0] ?? '').length)
+    .toBeGreaterThan(0)
   await expect.poll(() => heard(leader, 'observe').length).toBeGreaterThan(0)
 }
 
 describe('a cluster as it is remembered', () => {
   it('of the first version is one of Raft with voters for good', async () => {
     mkdirSync(path.join(directory, 'sandbox-old'))
-    const nodes = [{ nodeId: 'n1', port: 20_001 }, { nodeId: 'n2', port: 20_002 }, { nodeId: 'n3', port: 20_003 }]
-    writeFileSync(path.join(directory, 'sandbox-old', 'cluster.json'), JSON.stringify({ version: 1, clusterId: 'sandbox-old', name: 'Old', createdAtMs: 1, running: true, nodes }))
+    const nodes = [
+      { nodeId: 'n1', port: 20_001 },
+      { nodeId: 'n2', port: 20_002 },
+      { nodeId: 'n3', port: 20_003 },
+    ]
+    writeFileSync(
+      path.join(directory, 'sandbox-old', 'cluster.json'),
+      JSON.stringify({ version: 1, clusterId: 'sandbox-old', name: 'Old', createdAtMs: 1, running: true, nodes }),
+    )
     const found = await sandbox.load()
     expect(found.unreadable).toEqual([])
     const voters = nodes.map((node) => ({ ...node, member: 'voter' }))
-    expect(found.files).toEqual([{ version: 2, clusterId: 'sandbox-old', name: 'Old', createdAtMs: 1, running: true, protocol: 'raft', founders: voters, nodes: voters, nextNode: 4 }])
+    expect(found.files).toEqual([
+      {
+        version: 2,
+        clusterId: 'sandbox-old',
+        name: 'Old',
+        createdAtMs: 1,
+        running: true,
+        protocol: 'raft',
+        founders: voters,
+        nodes: voters,
+        nextNode: 4,
+      },
+    ])
     expect(await sandbox.start('sandbox-old')).toEqual(ok(null))
     expect(agentOf('n2').heard[0]).toMatchObject({ kind: 'start-node', protocol: 'raft', keys: null, forced: null })
   })
@@ -76,7 +110,11 @@ describe('a cluster as it is remembered', () => {
 
 describe('what the nodes of a cluster run with', () => {
   it('is remembered, and told to each node at each start, those that are added later included', async () => {
-    const created = await sandbox.create('Fast', 3, 'raft', { reads: 'lease', forwarding: true, snapshotAfterEntries: 500 })
+    const created = await sandbox.create('Fast', 3, 'raft', {
+      reads: 'lease',
+      forwarding: true,
+      snapshotAfterEntries: 500,
+    })
     if (!created.ok) throw new Error(created.error.message)
     const { clusterId } = created.value
     await sandbox.start(clusterId)
@@ -87,7 +125,9 @@ describe('what the nodes of a cluster run with', () => {
     expect(agentOf('n4').heard[0]).toMatchObject({ options })
     await sandbox.close()
     sandbox = make()
-    expect((await sandbox.load()).files).toMatchObject([{ version: 2, options: { reads: 'lease', forwarding: true, snapshotAfterEntries: 500 } }])
+    expect((await sandbox.load()).files).toMatchObject([
+      { version: 2, options: { reads: 'lease', forwarding: true, snapshotAfterEntries: 500 } },
+    ])
     await sandbox.start(clusterId)
     expect(agentOf('n2').heard[0]).toMatchObject({ options })
   })
@@ -101,9 +141,15 @@ describe('what the nodes of a cluster run with', () => {
   it('leaves a folder alone whose options are none', async () => {
     const clusterId = await running('raft', 1)
     await sandbox.close()
-    writeFileSync(path.join(directory, clusterId, 'cluster.json'), JSON.stringify({ ...fileOf(clusterId) as object, options: { reads: 'rumour' } }))
+    writeFileSync(
+      path.join(directory, clusterId, 'cluster.json'),
+      JSON.stringify({ ...(fileOf(clusterId) as object), options: { reads: 'rumour' } }),
+    )
     sandbox = make()
-    expect(await sandbox.load()).toMatchObject({ files: [], unreadable: [{ reason: 'cluster.json does not hold what is expected.' }] })
+    expect(await sandbox.load()).toMatchObject({
+      files: [],
+      unreadable: [{ reason: 'cluster.json does not hold what is expected.' }],
+    })
   })
 })
 
@@ -122,10 +168,15 @@ describe('a PBFT cluster', () => {
     expect(own).toBe(start.keys.publicKeys[2]?.key)
     const clients = path.join(directory, clusterId, 'client-key.pem')
     expect(statSync(clients).mode & 0o777).toBe(0o600)
-    expect(createPublicKey(createPrivateKey(readFileSync(clients))).export({ type: 'spki', format: 'der' }).toString('base64')).toBe(start.keys.clientKey)
+    expect(
+      createPublicKey(createPrivateKey(readFileSync(clients)))
+        .export({ type: 'spki', format: 'der' })
+        .toString('base64'),
+    ).toBe(start.keys.clientKey)
     expect(stateOf(clusterId).clientKeyFile).toBe(clients)
     const told = JSON.stringify([agents.map((agent) => agent.heard), fileOf(clusterId), stateOf(clusterId), logged])
-    for (const each of [secret, readFileSync(clients, 'utf8')]) expect(told).not.toContain(each.split('\n')[1] ?? 'no key')
+    for (const each of [secret, readFileSync(clients, 'utf8')])
+      expect(told).not.toContain(each.split('\n')[1] ?? 'no key')
     expect(told).toContain(own)
   })
 
@@ -134,7 +185,10 @@ describe('a PBFT cluster', () => {
     expect(heard('n1', 'behave')).toEqual([{ kind: 'behave', behaviour: 'honest' }])
     expect(sandbox.cluster(clusterId)?.lie('n1', 'equivocate')).toEqual(ok(null))
     expect(sandbox.cluster(clusterId)?.lie('n2', 'silent')).toEqual(ok(null))
-    expect(stateOf(clusterId).faults).toMatchObject([{ id: 'lie:n1', fault: { kind: 'lying', nodeId: 'n1', lie: 'equivocate' } }, { id: 'lie:n2' }])
+    expect(stateOf(clusterId).faults).toMatchObject([
+      { id: 'lie:n1', fault: { kind: 'lying', nodeId: 'n1', lie: 'equivocate' } },
+      { id: 'lie:n2' },
+    ])
     await sandbox.cluster(clusterId)?.act('n1', 'kill')
     await sandbox.cluster(clusterId)?.act('n1', 'start')
     expect(heard('n1', 'behave')).toEqual([{ kind: 'behave', behaviour: 'equivocate' }])
@@ -151,15 +205,24 @@ describe('a PBFT cluster', () => {
     const sign = (nodeId: string, digest: number): SignedStatement => {
       const statement = { kind: 'pre-prepare', view: 0, sequence: 1, digest: new Uint8Array(32).fill(digest) } as const
       const key = createPrivateKey(readFileSync(path.join(directory, clusterId, nodeId, 'signing-key.pem')))
-      const signer = { sign: (bytes: Uint8Array) => new Uint8Array(signBytes(null, bytes, key)), verify: () => false, digest: (bytes: Uint8Array) => bytes }
+      const signer = {
+        sign: (bytes: Uint8Array) => new Uint8Array(signBytes(null, bytes, key)),
+        verify: () => false,
+        digest: (bytes: Uint8Array) => bytes,
+      }
       return { ...statement, signature: new Group(clusterId, 'n1', FOUR, signer).sign(encodeStatement(0, statement)) }
     }
-    const proofBy = (nodeId: string): string => Buffer.from(proofOf(0, sign(nodeId, 1), sign(nodeId, 2))).toString('base64')
+    const proofBy = (nodeId: string): string =>
+      Buffer.from(proofOf(0, sign(nodeId, 1), sign(nodeId, 2))).toString('base64')
     const says = (nodeId: string, proof: string): void => {
       const agent = agentOf(nodeId)
       agent.word = { ...said, nodeId, alarms: [{ code: 'misbehaviour', text: 'It lied.', about: 'n1', proof }] }
     }
-    const toldBy = (nodeId: string) => sandbox.cluster(clusterId)?.moment().observations.find((each) => each.nodeId === nodeId)?.alarms
+    const toldBy = (nodeId: string) =>
+      sandbox
+        .cluster(clusterId)
+        ?.moment()
+        .observations.find((each) => each.nodeId === nodeId)?.alarms
     says('n3', proofBy('n3'))
     await expect.poll(() => toldBy('n3')).toEqual([{ code: 'misbehaviour', text: 'It lied.', about: 'n1' }])
     expect(stateOf(clusterId).proven).toBeUndefined()
@@ -178,7 +241,9 @@ describe('a PBFT cluster', () => {
 
   it('keeps its members, and nobody is handed the lead', async () => {
     const clusterId = await running('pbft', 4)
-    expect(await sandbox.changeMembers(clusterId, { kind: 'add' })).toMatchObject({ error: { code: 'protocol-unsupported' } })
+    expect(await sandbox.changeMembers(clusterId, { kind: 'add' })).toMatchObject({
+      error: { code: 'protocol-unsupported' },
+    })
     expect(await sandbox.transferLeadership(clusterId, 'n2')).toMatchObject({ error: { code: 'protocol-unsupported' } })
   })
 })
@@ -196,10 +261,20 @@ describe('the members of a running cluster', () => {
     const clusterId = await running('raft', 3)
     await leads('n2', THREE)
     expect(await sandbox.changeMembers(clusterId, { kind: 'add' })).toEqual(ok({ nodeId: 'n4' }))
-    expect(agentOf('n4').heard[0]).toMatchObject({ kind: 'start-node', members: [{ nodeId: 'n1', member: 'voter' }, {}, {}, { nodeId: 'n4', member: 'learner' }] })
-    expect(heard('n2', 'control')).toMatchObject([{ control: { kind: 'change-members', changes: [{ kind: 'set', id: 'n4', member: 'learner', promote: true }] } }])
+    expect(agentOf('n4').heard[0]).toMatchObject({
+      kind: 'start-node',
+      members: [{ nodeId: 'n1', member: 'voter' }, {}, {}, { nodeId: 'n4', member: 'learner' }],
+    })
+    expect(heard('n2', 'control')).toMatchObject([
+      { control: { kind: 'change-members', changes: [{ kind: 'set', id: 'n4', member: 'learner', promote: true }] } },
+    ])
     expect(heard('n1', 'members').at(-1)).toMatchObject({ members: [{}, {}, {}, { nodeId: 'n4' }] })
-    expect(fileOf(clusterId)).toMatchObject({ running: true, nextNode: 5, founders: [{}, {}, {}], nodes: [{}, {}, {}, { nodeId: 'n4', member: 'learner', among: [{}, {}, {}, {}] }] })
+    expect(fileOf(clusterId)).toMatchObject({
+      running: true,
+      nextNode: 5,
+      founders: [{}, {}, {}],
+      nodes: [{}, {}, {}, { nodeId: 'n4', member: 'learner', among: [{}, {}, {}, {}] }],
+    })
     expect(membersTold).toBeGreaterThan(0)
     // It has caught up, by the leader's own word.
     await leads('n2', [...THREE, 'n4'])
@@ -215,7 +290,9 @@ describe('the members of a running cluster', () => {
     await leads('n1', THREE)
     expect(await sandbox.changeMembers(clusterId, { kind: 'add', member: 'witness' })).toEqual(ok({ nodeId: 'n4' }))
     expect(agentOf('n4').heard[0]).toMatchObject({ members: [{}, {}, {}, { nodeId: 'n4', member: 'witness' }] })
-    expect(heard('n1', 'control')).toMatchObject([{ control: { changes: [{ kind: 'set', id: 'n4', member: 'witness', promote: false }] } }])
+    expect(heard('n1', 'control')).toMatchObject([
+      { control: { changes: [{ kind: 'set', id: 'n4', member: 'witness', promote: false }] } },
+    ])
     expect(stateOf(clusterId).nodes.at(-1)).toMatchObject({ nodeId: 'n4', member: 'witness' })
     expect(await sandbox.changeMembers(clusterId, { kind: 'remove', nodeId: 'n4' })).toEqual(ok({ nodeId: 'n4' }))
     await sandbox.close()
@@ -224,13 +301,17 @@ describe('the members of a running cluster', () => {
     await sandbox.start(clusterId)
     await leads('n1', THREE)
     expect(await sandbox.changeMembers(clusterId, { kind: 'add', member: 'learner' })).toEqual(ok({ nodeId: 'n5' }))
-    expect(heard('n1', 'control').at(-1)).toMatchObject({ control: { changes: [{ id: 'n5', member: 'learner', promote: false }] } })
+    expect(heard('n1', 'control').at(-1)).toMatchObject({
+      control: { changes: [{ id: 'n5', member: 'learner', promote: false }] },
+    })
   })
 
   it('have no witness in Paxos: nothing is started for one', async () => {
     const clusterId = await running('paxos', 3)
     await leads('n1', THREE)
-    expect(await sandbox.changeMembers(clusterId, { kind: 'add', member: 'witness' })).toMatchObject({ error: { code: 'protocol-unsupported', message: expect.stringContaining('Paxos has no witnesses') as unknown } })
+    expect(await sandbox.changeMembers(clusterId, { kind: 'add', member: 'witness' })).toMatchObject({
+      error: { code: 'protocol-unsupported', message: expect.stringContaining('Paxos has no witnesses') as unknown },
+    })
     expect(agents).toHaveLength(3)
   })
 
@@ -263,13 +344,17 @@ describe('the members of a running cluster', () => {
     const clusterId = await running('raft', 3)
     await leads('n1', THREE)
     agentOf('n1').outcome = { kind: 'refused', code: 'change-in-flight', message: 'Another change is under way.' }
-    expect(await sandbox.changeMembers(clusterId, { kind: 'add' })).toMatchObject({ error: { code: 'group-refused', message: 'Another change is under way.' } })
+    expect(await sandbox.changeMembers(clusterId, { kind: 'add' })).toMatchObject({
+      error: { code: 'group-refused', message: 'Another change is under way.' },
+    })
     expect(agentOf('n4').alive).toBe(false)
     expect(stateOf(clusterId).nodes).toHaveLength(3)
     // It heard of n4, if only to refuse it.
     agentOf('n1').outcome = { kind: 'done' }
     expect(await sandbox.changeMembers(clusterId, { kind: 'add' })).toEqual(ok({ nodeId: 'n5' }))
-    expect(await sandbox.changeMembers(clusterId, { kind: 'remove', nodeId: 'n9' })).toMatchObject({ error: { code: 'not-found' } })
+    expect(await sandbox.changeMembers(clusterId, { kind: 'remove', nodeId: 'n9' })).toMatchObject({
+      error: { code: 'not-found' },
+    })
   })
 
   it('shrink though the leader is deposed meanwhile: the next one is asked', async () => {
@@ -290,18 +375,33 @@ describe('the members of a running cluster', () => {
     const clusterId = await running('raft', 3)
     await leads('n1', THREE)
     agentOf('n1').outcome = { kind: 'unknown', why: 'leadership-lost' }
-    expect(await sandbox.changeMembers(clusterId, { kind: 'add' })).toMatchObject({ error: { code: 'unknown-outcome' } })
+    expect(await sandbox.changeMembers(clusterId, { kind: 'add' })).toMatchObject({
+      error: { code: 'unknown-outcome' },
+    })
     expect(agentOf('n4').alive).toBe(true)
     expect(stateOf(clusterId).nodes).toHaveLength(4)
   })
 
   it('are asked who leads when the console does not know yet, and a process that ends leaves the outcome unknown', async () => {
     const clusterId = await running('raft', 3)
-    for (const id of THREE) agentOf(id).outcome = id === 'n3' ? { kind: 'done' } : { kind: 'not-leader', leaderId: 'n3' }
+    for (const id of THREE)
+      agentOf(id).outcome = id === 'n3' ? { kind: 'done' } : { kind: 'not-leader', leaderId: 'n3' }
     expect(await sandbox.transferLeadership(clusterId, null)).toEqual(ok(null))
     for (const id of THREE) agentOf(id).outcome = null
     const asked = sandbox.transferLeadership(clusterId, 'n2')
-    await expect.poll(() => THREE.some((id) => heard(id, 'control').length > 1 || (id !== 'n3' && heard(id, 'control').some((each) => each.kind === 'control' && each.control.kind === 'transfer-leadership' && each.control.to === 'n2')))).toBe(true)
+    await expect
+      .poll(() =>
+        THREE.some(
+          (id) =>
+            heard(id, 'control').length > 1 ||
+            (id !== 'n3' &&
+              heard(id, 'control').some(
+                (each) =>
+                  each.kind === 'control' && each.control.kind === 'transfer-leadership' && each.control.to === 'n2',
+              )),
+        ),
+      )
+      .toBe(true)
     for (const id of THREE) agentOf(id).end({ code: 1, signal: null })
     expect(await asked).toMatchObject({ error: { code: 'unknown-outcome' } })
   })

@@ -7,7 +7,11 @@ it('members that were given up never start again, though the console ends before
   let members = ['n1', 'n2', 'n3']
   class Member extends FakeAgent {
     override post(message: Parameters<FakeAgent['post']>[0]): void {
-      this.word = wordOf(this.name.split('/')[1] ?? '', members.length === 1 ? 'n3' : null, members.map((id) => [id, 'voter']))
+      this.word = wordOf(
+        this.name.split('/')[1] ?? '',
+        members.length === 1 ? 'n3' : null,
+        members.map((id) => [id, 'voter']),
+      )
       super.post(message)
     }
   }
@@ -23,7 +27,9 @@ it('members that were given up never start again, though the console ends before
 
   sandbox = make()
   await sandbox.load()
-  expect(await sandbox.start(clusterId)).toMatchObject({ error: { message: expect.stringContaining('n1 was given up') as unknown } })
+  expect(await sandbox.start(clusterId)).toMatchObject({
+    error: { message: expect.stringContaining('n1 was given up') as unknown },
+  })
   expect(await sandbox.cluster(clusterId)?.act('n2', 'start')).toMatchObject({ ok: false })
   expect(started().slice(4)).toEqual(['n3'])
   expect(stateIn(sandbox, clusterId).operation).toMatchObject({ kind: 'recover', phase: 'failed' })
@@ -36,7 +42,11 @@ it('an election is waited for: it is no lost majority, and no reason to refuse a
   let leader: string | null = null
   class Member extends FakeAgent {
     override post(message: Parameters<FakeAgent['post']>[0]): void {
-      this.word = wordOf(this.name.split('/')[1] ?? '', leader, ['n1', 'n2', 'n3'].map((id) => [id, 'voter']))
+      this.word = wordOf(
+        this.name.split('/')[1] ?? '',
+        leader,
+        ['n1', 'n2', 'n3'].map((id) => [id, 'voter']),
+      )
       this.outcome = { kind: 'done' }
       super.post(message)
     }
@@ -47,7 +57,10 @@ it('an election is waited for: it is no lost majority, and no reason to refuse a
   const cluster = present(sandbox.cluster(clusterId), 'the cluster')
   const observeAnew = cluster.observeAnew.bind(cluster)
   // The election ends after the first look at it.
-  cluster.observeAnew = () => observeAnew().finally(() => { leader = 'n1' })
+  cluster.observeAnew = () =>
+    observeAnew().finally(() => {
+      leader = 'n1'
+    })
   expect(await sandbox.recover(clusterId)).toMatchObject({ error: { code: 'still-quorate' } })
   leader = null
   expect(await sandbox.planOptions(clusterId, { forwarding: true })).toMatchObject({ value: { refused: null } })

@@ -1,6 +1,6 @@
 /**
- * The way on for a cluster whose majority is lost for good: those that are left decide alone, led by the one that holds the most. Explicit, checked against
- * what the members say at this moment, and told to whoever keeps the record.
+ * The way on for a cluster whose majority is lost for good: those that are left decide alone, led by the one that holds
+ * the most. Explicit, checked against what the members say at this moment, and told to whoever keeps the record.
  */
 import type { Result } from '../../../core/base'
 import { fail, ok } from '../../../core/base'
@@ -29,9 +29,16 @@ export interface Recovered {
 
 export async function recoverCluster(cluster: Cluster): Promise<Result<Recovered, RecoverCode>> {
   // A move that waits for a lost group would keep that group from being recovered.
-  const losses = cluster.operations.refusal !== null && cluster.file.shards !== undefined ? await planRecovery(cluster) : null
+  const losses =
+    cluster.operations.refusal !== null && cluster.file.shards !== undefined ? await planRecovery(cluster) : null
   if (losses?.ok === true && losses.value.groups.length > 0) {
-    await cluster.operations.abandon(fail('wrong-state', 'A group is being recovered by force.', 'Look at the shards afterwards: the move goes on, or is taken back.').error)
+    await cluster.operations.abandon(
+      fail(
+        'wrong-state',
+        'A group is being recovered by force.',
+        'Look at the shards afterwards: the move goes on, or is taken back.',
+      ).error,
+    )
   }
   return cluster.operations.start({ kind: 'recover', begin: () => recover(cluster) })
 }
@@ -49,28 +56,54 @@ async function recover(cluster: Cluster): Promise<Result<Recovered, RecoverCode>
   const moment = await steadyMoment(cluster)
   const { state, configuration } = derive(moment, moment.atMs)
   if (state !== 'no-quorum') {
-    return fail('still-quorate', 'It is not certain that the majority is lost: enough members answer, or too little is known.', 'Change its members in the ordinary way, or look again in a moment.')
+    return fail(
+      'still-quorate',
+      'It is not certain that the majority is lost: enough members answer, or too little is known.',
+      'Change its members in the ordinary way, or look again in a moment.',
+    )
   }
-  // A witness keeps no data and cannot become a member that does: it is given up with the lost, and another added afterwards.
+  // A witness keeps no data and cannot become a member that does: it is given up with the lost, and another added
+  // afterwards.
   const witnesses = new Set(cluster.file.nodes.flatMap(({ nodeId, member }) => (member === 'witness' ? [nodeId] : [])))
-  const answering = moment.observations.filter(({ nodeId, reachability, groups }) => reachability === 'ok' && groups.length > 0 && !witnesses.has(nodeId) && cluster.node(nodeId)?.state === 'running')
+  const answering = moment.observations.filter(
+    ({ nodeId, reachability, groups }) =>
+      reachability === 'ok' && groups.length > 0 && !witnesses.has(nodeId) && cluster.node(nodeId)?.state === 'running',
+  )
   // A learner may hold what no voter that is left has.
   const [survivor] = fullestFirst(answering)
-  if (survivor === undefined) return fail('no-leader', 'No member answers that could go on.', 'Start one of them first.')
+  if (survivor === undefined)
+    return fail('no-leader', 'No member answers that could go on.', 'Start one of them first.')
   if (configuration && !answering.some(({ nodeId }) => configuration.members.includes(nodeId))) {
-    return fail('no-leader', 'The members that answer were left out, and cannot go on by themselves.', `Bring back ${configuration.members.join(' or ')}. Eventual reads still show what the others hold.`)
+    return fail(
+      'no-leader',
+      'The members that answer were left out, and cannot go on by themselves.',
+      `Bring back ${configuration.members.join(' or ')}. Eventual reads still show what the others hold.`,
+    )
   }
-  const lost = cluster.file.nodes.map(({ nodeId }) => nodeId).filter((nodeId) => !answering.some((each) => each.nodeId === nodeId))
+  const lost = cluster.file.nodes
+    .map(({ nodeId }) => nodeId)
+    .filter((nodeId) => !answering.some((each) => each.nodeId === nodeId))
   // With their old members they could elect another leader, if a later console started them.
   const written = await cluster.giveUp(lost)
-  const forced = !written.ok ? written : await goOnWith(cluster, survivor.nodeId, Number(survivor.lastIndex), answering.map(({ nodeId }) => nodeId))
+  const forced = !written.ok
+    ? written
+    : await goOnWith(
+        cluster,
+        survivor.nodeId,
+        Number(survivor.lastIndex),
+        answering.map(({ nodeId }) => nodeId),
+      )
   if (!forced.ok) {
     await cluster.giveUp([])
     return forced
   }
   // Keep the lost nodes until the group runs without them. If this fails, the operator can repeat it.
   if (!(await isLedWithout(cluster, lost))) {
-    return fail('unknown-outcome', `${survivor.nodeId} was told to go on without the others, and the group does not do so yet.`, 'Heal cut links and let all that are left answer. Then look again, and repeat this if nobody leads.')
+    return fail(
+      'unknown-outcome',
+      `${survivor.nodeId} was told to go on without the others, and the group does not do so yet.`,
+      'Heal cut links and let all that are left answer. Then look again, and repeat this if nobody leads.',
+    )
   }
   return ok(await forget(cluster))
 }
@@ -83,7 +116,12 @@ async function forget(cluster: Cluster): Promise<Recovered> {
 }
 
 /** Restarts a node that is to go on with those that stay. `lastIndex` is of its log, as it was seen. */
-async function goOnWith(cluster: Cluster, nodeId: string, lastIndex: number, staying: readonly string[]): Promise<Result<null, LifeCode | 'not-found'>> {
+async function goOnWith(
+  cluster: Cluster,
+  nodeId: string,
+  lastIndex: number,
+  staying: readonly string[],
+): Promise<Result<null, LifeCode | 'not-found'>> {
   const node = cluster.node(nodeId)
   if (!node) return fail('not-found', `There is no node ${nodeId} in this cluster.`)
   const members = cluster.members.filter((each) => staying.includes(each.nodeId))
@@ -99,7 +137,14 @@ async function goOnWith(cluster: Cluster, nodeId: string, lastIndex: number, sta
 /** Soon somebody leads whose members are others than `lost`. */
 async function isLedWithout(cluster: Cluster, lost: readonly string[]): Promise<boolean> {
   // There the voters were forced, and the data group lets the lost members go in the ordinary way.
-  if (hasConfigurationGroup(cluster.protocol)) return (await cluster.control({ kind: 'change-members', mode: 'auto', changes: lost.map((id) => ({ kind: 'remove', id })) })).ok
+  if (hasConfigurationGroup(cluster.protocol))
+    return (
+      await cluster.control({
+        kind: 'change-members',
+        mode: 'auto',
+        changes: lost.map((id) => ({ kind: 'remove', id })),
+      })
+    ).ok
   const endMs = performance.now() + AGENT_LIMITS.controlTimeoutMs
   while (performance.now() < endMs && mayElect(cluster, lost)) {
     const members = membersByLeader(cluster.moment().observations)

@@ -15,7 +15,18 @@ import type { Sandbox } from './sandbox'
 const patience = vi.hoisted(() => ({ catchUpMs: 20_000, changeMs: 20_000 }))
 vi.mock('./limits', async (original) => {
   const actual = await original<typeof Limits>()
-  return { ...actual, SANDBOX_LIMITS: { ...actual.SANDBOX_LIMITS, get replaceChangeTimeoutMs() { return patience.changeMs }, get replaceCatchUpTimeoutMs() { return patience.catchUpMs } } }
+  return {
+    ...actual,
+    SANDBOX_LIMITS: {
+      ...actual.SANDBOX_LIMITS,
+      get replaceChangeTimeoutMs() {
+        return patience.changeMs
+      },
+      get replaceCatchUpTimeoutMs() {
+        return patience.catchUpMs
+      },
+    },
+  }
 })
 
 let directory: string
@@ -39,10 +50,12 @@ function change(control: Extract<Control, { kind: 'change-members' }>): ControlO
 }
 
 function carryOut({ changes }: Extract<Control, { kind: 'change-members' }>): ControlOutcome {
-  if (changes.every((each) => each.kind === 'set' && members.get(each.id) === each.member)) return { kind: 'refused', code: 'nothing-to-do', message: 'The members are as asked for already.' }
+  if (changes.every((each) => each.kind === 'set' && members.get(each.id) === each.member))
+    return { kind: 'refused', code: 'nothing-to-do', message: 'The members are as asked for already.' }
   for (const each of changes) {
     if (each.kind === 'set') members.set(each.id, each.member)
-    else if (!members.delete(each.id)) return { kind: 'refused', code: 'no-such-member', message: `${each.id} is no member.` }
+    else if (!members.delete(each.id))
+      return { kind: 'refused', code: 'no-such-member', message: `${each.id} is no member.` }
   }
   return { kind: 'done' }
 }
@@ -51,7 +64,8 @@ class Member extends FakeAgent {
   override post(message: Parameters<FakeAgent['post']>[0]): void {
     const nodeId = this.name.split('/')[1] ?? ''
     this.word = wordOf(nodeId, 'n1', members, appliedBy(nodeId))
-    if (message.kind === 'control' && message.control.kind === 'change-members') this.outcome = nodeId === 'n1' ? change(message.control) : { kind: 'not-leader', leaderId: 'n1' }
+    if (message.kind === 'control' && message.control.kind === 'change-members')
+      this.outcome = nodeId === 'n1' ? change(message.control) : { kind: 'not-leader', leaderId: 'n1' }
     super.post(message)
   }
 }
@@ -61,37 +75,74 @@ beforeEach(() => {
   patience.changeMs = 20_000
   told = []
   asked = []
-  members = new Map([['n1', 'voter'], ['n2', 'voter'], ['n3', 'voter']])
+  members = new Map([
+    ['n1', 'voter'],
+    ['n2', 'voter'],
+    ['n3', 'voter'],
+  ])
   answer = () => null
   heard = 'answered'
   appliedBy = () => 100n
   ;({ directory, host } = madeUpHome(onTestFinished, (pid, name) => new Member(pid, name)))
   sandbox = make()
 })
-const make = (): Sandbox => askedSandbox(onTestFinished, directory, () => host, { onState: ({ operation }) => { if (operation?.kind === 'replace' && operation !== told.at(-1)) told.push(operation) } })
+const make = (): Sandbox =>
+  askedSandbox(onTestFinished, directory, () => host, {
+    onState: ({ operation }) => {
+      if (operation?.kind === 'replace' && operation !== told.at(-1)) told.push(operation)
+    },
+  })
 
 const running = (protocol?: ProtocolName, nodes?: number): Promise<string> => startCluster(sandbox, protocol, nodes)
 const stateOf = (clusterId: string): SandboxState => stateIn(sandbox, clusterId)
 const nodesOf = (clusterId: string) => stateOf(clusterId).nodes.map(({ nodeId }) => nodeId)
-const ended = (clusterId: string, phase: 'done' | 'failed' | 'cancelled') => expect.poll(() => stateOf(clusterId).operation?.phase).toBe(phase)
+const ended = (clusterId: string, phase: 'done' | 'failed' | 'cancelled') =>
+  expect.poll(() => stateOf(clusterId).operation?.phase).toBe(phase)
 const replace = (clusterId: string, nodeId: string) => sandbox.changeMembers(clusterId, { kind: 'replace', nodeId })
-const isSwap = ({ changes }: Extract<Control, { kind: 'change-members' }>): boolean => changes.some(({ kind }) => kind === 'remove')
+const isSwap = ({ changes }: Extract<Control, { kind: 'change-members' }>): boolean =>
+  changes.some(({ kind }) => kind === 'remove')
 
 describe('a member that is replaced', () => {
   it('may be down: a new one learns, then the group swaps the two in one joint step, and what was left of the old one goes', async () => {
     const clusterId = await running()
     await sandbox.cluster(clusterId)?.act('n2', 'kill')
     expect(await replace(clusterId, 'n2')).toEqual(ok({ nodeId: 'n4' }))
-    expect(stateOf(clusterId).operation).toMatchObject({ phase: 'running', steps: [{ nodeId: 'n4', step: 'catching-up' }, { nodeId: 'n2', step: 'waiting' }], failure: null })
+    expect(stateOf(clusterId).operation).toMatchObject({
+      phase: 'running',
+      steps: [
+        { nodeId: 'n4', step: 'catching-up' },
+        { nodeId: 'n2', step: 'waiting' },
+      ],
+      failure: null,
+    })
     await ended(clusterId, 'done')
     expect(stateOf(clusterId).nodes.at(-1)).toMatchObject({ nodeId: 'n4', member: 'voter' })
     expect(asked).toMatchObject([
       { mode: 'auto', changes: [{ kind: 'set', id: 'n4', member: 'learner', promote: false }] },
-      { mode: 'joint', changes: [{ kind: 'set', id: 'n4', member: 'voter', promote: false, address: expect.stringMatching(/^127\.0\.0\.1:\d+$/) as unknown }, { kind: 'remove', id: 'n2' }] },
+      {
+        mode: 'joint',
+        changes: [
+          {
+            kind: 'set',
+            id: 'n4',
+            member: 'voter',
+            promote: false,
+            address: expect.stringMatching(/^127\.0\.0\.1:\d+$/) as unknown,
+          },
+          { kind: 'remove', id: 'n2' },
+        ],
+      },
     ])
     expect(nodesOf(clusterId)).toEqual(['n1', 'n3', 'n4'])
     expect(existsSync(path.join(directory, clusterId, 'n2'))).toBe(false)
-    expect(told.at(-1)).toMatchObject({ kind: 'replace', phase: 'done', steps: [{ nodeId: 'n4', step: 'done' }, { nodeId: 'n2', step: 'done' }] })
+    expect(told.at(-1)).toMatchObject({
+      kind: 'replace',
+      phase: 'done',
+      steps: [
+        { nodeId: 'n4', step: 'done' },
+        { nodeId: 'n2', step: 'done' },
+      ],
+    })
     expect(told.filter(({ phase }) => phase !== 'running')).toHaveLength(1)
   })
 
@@ -112,29 +163,43 @@ describe('a member that is replaced', () => {
   })
 
   it.each([
-    { at: 'joining', how: 'lost' }, { at: 'joining', how: 'unanswered' }, { at: 'catching-up', how: 'answered' }, { at: 'changing', how: 'lost' }, { at: 'changing', how: 'unanswered' },
-  ] as const)('goes all the same if the console ends in the middle ($at, $how): the next one goes on', async ({ at, how }) => {
-    const clusterId = await running()
-    const journal = path.join(directory, clusterId, 'operation.json')
-    const isAt = (): boolean => existsSync(journal) && readFileSync(journal, 'utf8').includes(at === 'joining' ? '"isBegun": false' : `"step": "${at}"`) && asked.length === (at === 'changing' ? 2 : 1)
-    appliedBy = (nodeId) => (nodeId === 'n4' && at === 'catching-up' ? 99n : 100n)
-    if (at === 'joining') heard = how
-    const begun = replace(clusterId, 'n2')
-    if (at !== 'joining') await begun
-    heard = how
-    await expect.poll(isAt).toBe(true)
-    await sandbox.close()
-    expect(told.some(({ phase }) => phase !== 'running')).toBe(false)
-    appliedBy = () => 100n
-    heard = 'answered'
-    sandbox = make()
-    await sandbox.load()
-    expect(await sandbox.start(clusterId)).toEqual(ok(null))
-    await ended(clusterId, 'done')
-    expect(nodesOf(clusterId)).toEqual(['n1', 'n3', 'n4'])
-    expect([...members]).toEqual([['n1', 'voter'], ['n3', 'voter'], ['n4', 'voter']])
-    await expect.poll(() => readFileSync(journal, 'utf8').trim()).toBe('null')
-  })
+    { at: 'joining', how: 'lost' },
+    { at: 'joining', how: 'unanswered' },
+    { at: 'catching-up', how: 'answered' },
+    { at: 'changing', how: 'lost' },
+    { at: 'changing', how: 'unanswered' },
+  ] as const)(
+    'goes all the same if the console ends in the middle ($at, $how): the next one goes on',
+    async ({ at, how }) => {
+      const clusterId = await running()
+      const journal = path.join(directory, clusterId, 'operation.json')
+      const isAt = (): boolean =>
+        existsSync(journal) &&
+        readFileSync(journal, 'utf8').includes(at === 'joining' ? '"isBegun": false' : `"step": "${at}"`) &&
+        asked.length === (at === 'changing' ? 2 : 1)
+      appliedBy = (nodeId) => (nodeId === 'n4' && at === 'catching-up' ? 99n : 100n)
+      if (at === 'joining') heard = how
+      const begun = replace(clusterId, 'n2')
+      if (at !== 'joining') await begun
+      heard = how
+      await expect.poll(isAt).toBe(true)
+      await sandbox.close()
+      expect(told.some(({ phase }) => phase !== 'running')).toBe(false)
+      appliedBy = () => 100n
+      heard = 'answered'
+      sandbox = make()
+      await sandbox.load()
+      expect(await sandbox.start(clusterId)).toEqual(ok(null))
+      await ended(clusterId, 'done')
+      expect(nodesOf(clusterId)).toEqual(['n1', 'n3', 'n4'])
+      expect([...members]).toEqual([
+        ['n1', 'voter'],
+        ['n3', 'voter'],
+        ['n4', 'voter'],
+      ])
+      await expect.poll(() => readFileSync(journal, 'utf8').trim()).toBe('null')
+    },
+  )
 
   it('stays where the new one does not catch up in time: that is told, with what to do, and can be done', async () => {
     const clusterId = await running()
@@ -143,10 +208,17 @@ describe('a member that is replaced', () => {
     await replace(clusterId, 'n2')
     await ended(clusterId, 'failed')
     expect(stateOf(clusterId).operation?.failure).toEqual({
-      code: 'not-caught-up', message: 'n4 has not caught up within 0.4 s. n4 stays a learner and n2 a member.',
+      code: 'not-caught-up',
+      message: 'n4 has not caught up within 0.4 s. n4 stays a learner and n2 a member.',
       hint: 'Look at what it says, and at its links. Once it has caught up, promote n4 and then remove n2; or remove n4 and begin again.',
     })
-    expect(told.at(-1)).toMatchObject({ phase: 'failed', steps: [{ nodeId: 'n4', step: 'failed' }, { nodeId: 'n2', step: 'waiting' }] })
+    expect(told.at(-1)).toMatchObject({
+      phase: 'failed',
+      steps: [
+        { nodeId: 'n4', step: 'failed' },
+        { nodeId: 'n2', step: 'waiting' },
+      ],
+    })
     expect(nodesOf(clusterId)).toEqual(['n1', 'n2', 'n3', 'n4'])
     expect(members.get('n4')).toBe('learner')
     expect(await sandbox.changeMembers(clusterId, { kind: 'remove', nodeId: 'n4' })).toEqual(ok({ nodeId: 'n4' }))
@@ -172,10 +244,15 @@ describe('a member that is replaced', () => {
 
   it('stays where the group refuses the swap, with its reason', async () => {
     const clusterId = await running()
-    answer = (control) => (isSwap(control) ? { kind: 'refused', code: 'would-lose-quorum', message: 'Too few would remain.' } : null)
+    answer = (control) =>
+      isSwap(control) ? { kind: 'refused', code: 'would-lose-quorum', message: 'Too few would remain.' } : null
     await replace(clusterId, 'n2')
     await ended(clusterId, 'failed')
-    expect(stateOf(clusterId).operation?.failure).toMatchObject({ code: 'group-refused', message: 'n4 has caught up and did not take the place of n2: Too few would remain. n4 stays a learner and n2 a member.' })
+    expect(stateOf(clusterId).operation?.failure).toMatchObject({
+      code: 'group-refused',
+      message:
+        'n4 has caught up and did not take the place of n2: Too few would remain. n4 stays a learner and n2 a member.',
+    })
     expect(asked.filter(isSwap)).toHaveLength(1)
     expect(nodesOf(clusterId)).toEqual(['n1', 'n2', 'n3', 'n4'])
   })
@@ -195,7 +272,10 @@ describe('a member that is replaced', () => {
 
   it('is asked about again while another change is in the way', async () => {
     const clusterId = await running()
-    answer = (control) => (isSwap(control) && asked.filter(isSwap).length < 3 ? { kind: 'refused', code: 'change-in-flight', message: 'Another change is under way.' } : null)
+    answer = (control) =>
+      isSwap(control) && asked.filter(isSwap).length < 3
+        ? { kind: 'refused', code: 'change-in-flight', message: 'Another change is under way.' }
+        : null
     await replace(clusterId, 'n2')
     await ended(clusterId, 'done')
     expect(asked.filter(isSwap)).toHaveLength(3)
@@ -207,7 +287,10 @@ describe('a member that is replaced', () => {
     answer = (control) => (isSwap(control) ? { kind: 'unknown', why: 'timed-out' } : null)
     await replace(clusterId, 'n2')
     await ended(clusterId, 'failed')
-    expect(stateOf(clusterId).operation?.failure).toMatchObject({ code: 'unknown-outcome', hint: expect.stringContaining('Where n2 is none any more, remove it') as unknown })
+    expect(stateOf(clusterId).operation?.failure).toMatchObject({
+      code: 'unknown-outcome',
+      hint: expect.stringContaining('Where n2 is none any more, remove it') as unknown,
+    })
     expect(nodesOf(clusterId)).toEqual(['n1', 'n2', 'n3', 'n4'])
     members.delete('n2')
     answer = () => null
@@ -221,7 +304,10 @@ describe('a member that is replaced', () => {
     await replace(clusterId, 'n2')
     await sandbox.stop(clusterId)
     await ended(clusterId, 'failed')
-    expect(stateOf(clusterId).operation?.failure).toMatchObject({ code: 'wrong-state', hint: expect.stringContaining('Start the cluster.') as unknown })
+    expect(stateOf(clusterId).operation?.failure).toMatchObject({
+      code: 'wrong-state',
+      hint: expect.stringContaining('Start the cluster.') as unknown,
+    })
     expect(nodesOf(clusterId)).toEqual(['n1', 'n2', 'n3', 'n4'])
   })
 
@@ -231,14 +317,20 @@ describe('a member that is replaced', () => {
     expect(await replace(clusterId, 'n4')).toEqual(ok({ nodeId: 'n5' }))
     await ended(clusterId, 'done')
     expect(asked.at(-1)).toEqual({ kind: 'change-members', mode: 'auto', changes: [{ kind: 'remove', id: 'n4' }] })
-    expect([...members]).toEqual([['n1', 'voter'], ['n2', 'voter'], ['n3', 'voter'], ['n5', 'learner']])
+    expect([...members]).toEqual([
+      ['n1', 'voter'],
+      ['n2', 'voter'],
+      ['n3', 'voter'],
+      ['n5', 'learner'],
+    ])
   })
 
   it('that is a witness has nothing to hand on: the swap is all there is, and where it is refused the new one was never here', async () => {
     const clusterId = await running()
     await sandbox.changeMembers(clusterId, { kind: 'add', member: 'witness' })
     await expect.poll(() => stateOf(clusterId).nodes.at(-1)).toMatchObject({ nodeId: 'n4', member: 'witness' })
-    answer = (control) => (isSwap(control) ? { kind: 'refused', code: 'would-lose-quorum', message: 'Too few would remain.' } : null)
+    answer = (control) =>
+      isSwap(control) ? { kind: 'refused', code: 'would-lose-quorum', message: 'Too few would remain.' } : null
     expect(await replace(clusterId, 'n4')).toEqual(ok({ nodeId: 'n5' }))
     await ended(clusterId, 'failed')
     expect(stateOf(clusterId).operation?.failure?.message).toContain('n5 was taken back.')
@@ -247,7 +339,15 @@ describe('a member that is replaced', () => {
     asked = []
     expect(await replace(clusterId, 'n4')).toEqual(ok({ nodeId: 'n6' }))
     await ended(clusterId, 'done')
-    expect(asked).toMatchObject([{ mode: 'joint', changes: [{ kind: 'set', id: 'n6', member: 'witness' }, { kind: 'remove', id: 'n4' }] }])
+    expect(asked).toMatchObject([
+      {
+        mode: 'joint',
+        changes: [
+          { kind: 'set', id: 'n6', member: 'witness' },
+          { kind: 'remove', id: 'n4' },
+        ],
+      },
+    ])
   })
 })
 

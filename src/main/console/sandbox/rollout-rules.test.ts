@@ -6,11 +6,36 @@ import { canSpare, committedAmong, hasCaughtUp, leaderLast, preferredLeader } fr
 const at = (value: bigint) => ({ unit: 'entries', lineage: 'g', value }) as const
 const none = unknown('not-reported')
 const word = (role: Role, leaderId: string | null, committed: bigint, applied: bigint): NodeObservation => ({
-  ...said, groups: [{ groupId: 'g', role, fence: { kind: 'raft-term', value: 1n }, leaderId, members: [], peers: [], log: { firstAvailable: none, last: none, persisted: none, committed: at(committed), applied: at(applied) } }],
+  ...said,
+  groups: [
+    {
+      groupId: 'g',
+      role,
+      fence: { kind: 'raft-term', value: 1n },
+      leaderId,
+      members: [],
+      peers: [],
+      log: { firstAvailable: none, last: none, persisted: none, committed: at(committed), applied: at(applied) },
+    },
+  ],
 })
 const cluster = (canLose: number | null, voters: Readonly<Record<string, boolean>>) => ({
   margin: { voters: 3, answering: 3, agreeing: 3, faulty: 0, needed: 2, canLose, critical: [] },
-  topology: { links: [], nodes: Object.entries(voters).map(([id, voter]) => ({ id, name: id, endpoint: '', role: 'follower' as const, reachability: 'ok' as const, voter, expected: true, stale: false, heardAtMs: 0, fence: none })) },
+  topology: {
+    links: [],
+    nodes: Object.entries(voters).map(([id, voter]) => ({
+      id,
+      name: id,
+      endpoint: '',
+      role: 'follower' as const,
+      reachability: 'ok' as const,
+      voter,
+      expected: true,
+      stale: false,
+      heardAtMs: 0,
+      fence: none,
+    })),
+  },
 })
 
 it('whoever leads is restarted last, wherever it stands', () => {
@@ -20,9 +45,21 @@ it('whoever leads is restarted last, wherever it stands', () => {
 })
 
 it('the first of those that are preferred that votes, keeps data and answers is the one to lead', () => {
-  const { topology: { nodes: [node] } } = cluster(1, { n2: true })
+  const {
+    topology: {
+      nodes: [node],
+    },
+  } = cluster(1, { n2: true })
   if (node === undefined) throw new Error('there is a node')
-  const topology = { links: [], nodes: [{ ...node, id: 'n1', reachability: 'refused' as const }, node, { ...node, id: 'n3', role: 'witness' as const }, { ...node, id: 'n4', voter: false }] }
+  const topology = {
+    links: [],
+    nodes: [
+      { ...node, id: 'n1', reachability: 'refused' as const },
+      node,
+      { ...node, id: 'n3', role: 'witness' as const },
+      { ...node, id: 'n4', voter: false },
+    ],
+  }
   expect(preferredLeader({ topology }, ['n9', 'n1', 'n3', 'n4', 'n2'])).toBe('n2')
   expect(preferredLeader({ topology }, ['n1', 'n4'])).toBeNull()
 })
@@ -53,10 +90,17 @@ describe('a member that was restarted is back', () => {
     expect(hasCaughtUp({ ...word('follower', 'n1', 9n, 9n), reachability: 'timeout' }, 'n1', 9n)).toBe(false)
     expect(hasCaughtUp(undefined, 'n1', 9n)).toBe(false)
   })
-  it('a witness as soon as it follows, for it applies nothing', () => expect(hasCaughtUp(word('witness', 'n1', 9n, 0n), 'n1', 9n)).toBe(true))
+  it('a witness as soon as it follows, for it applies nothing', () =>
+    expect(hasCaughtUp(word('witness', 'n1', 9n, 0n), 'n1', 9n)).toBe(true))
 })
 
 it('what is committed is the furthest that a member that answers says', () => {
-  expect(committedAmong([word('leader', 'n1', 9n, 9n), { ...word('follower', 'n1', 99n, 9n), reachability: 'timeout' }, word('follower', 'n1', 7n, 7n)])).toBe(9n)
+  expect(
+    committedAmong([
+      word('leader', 'n1', 9n, 9n),
+      { ...word('follower', 'n1', 99n, 9n), reachability: 'timeout' },
+      word('follower', 'n1', 7n, 7n),
+    ]),
+  ).toBe(9n)
   expect(committedAmong([said])).toBe(null)
 })

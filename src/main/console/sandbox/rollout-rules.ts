@@ -21,13 +21,25 @@ export function leaderLast(nodeIds: readonly string[], leader: string | null): r
 }
 
 /** Those of the given that may lead, whether or not they answer: voters with data. */
-export function electable({ topology }: Pick<ClusterDerivation, 'topology'>, prefer: readonly string[]): readonly string[] {
-  return prefer.filter((nodeId) => topology.nodes.some(({ id, voter, role }) => id === nodeId && voter && role !== 'witness'))
+export function electable(
+  { topology }: Pick<ClusterDerivation, 'topology'>,
+  prefer: readonly string[],
+): readonly string[] {
+  return prefer.filter((nodeId) =>
+    topology.nodes.some(({ id, voter, role }) => id === nodeId && voter && role !== 'witness'),
+  )
 }
 
 /** The first of those that are preferred that can lead now. */
-export function preferredLeader(derivation: Pick<ClusterDerivation, 'topology'>, prefer: readonly string[]): string | null {
-  return electable(derivation, prefer).find((nodeId) => derivation.topology.nodes.some(({ id, reachability }) => id === nodeId && reachability === 'ok')) ?? null
+export function preferredLeader(
+  derivation: Pick<ClusterDerivation, 'topology'>,
+  prefer: readonly string[],
+): string | null {
+  return (
+    electable(derivation, prefer).find((nodeId) =>
+      derivation.topology.nodes.some(({ id, reachability }) => id === nodeId && reachability === 'ok'),
+    ) ?? null
+  )
 }
 
 export function votes({ topology }: Pick<ClusterDerivation, 'topology'>, nodeId: string): boolean {
@@ -44,18 +56,27 @@ export function canSpare(derivation: Pick<ClusterDerivation, 'topology' | 'margi
 /** The furthest that anybody says to be committed; null where nobody says. */
 export function committedAmong(observations: readonly NodeObservation[]): bigint | null {
   return observations.reduce<bigint | null>((furthest, { reachability, groups }) => {
-    const committed = reachability === 'ok' ? groups.find(({ purpose }) => purpose === undefined)?.log.committed : undefined
+    const committed =
+      reachability === 'ok' ? groups.find(({ purpose }) => purpose === undefined)?.log.committed : undefined
     if (committed === undefined || isUnknown(committed)) return furthest
     return furthest === null || committed.value > furthest ? committed.value : furthest
   }, null)
 }
 
-/** It answers, follows whom the others follow or leads itself, and has applied everything up to `target`. A witness has nothing to apply. */
-export function hasCaughtUp(observation: NodeObservation | undefined, leader: string | null, target: bigint | null): boolean {
+/**
+ * It answers, follows whom the others follow or leads itself, and has applied everything up to `target`. A witness has
+ * nothing to apply.
+ */
+export function hasCaughtUp(
+  observation: NodeObservation | undefined,
+  leader: string | null,
+  target: bigint | null,
+): boolean {
   const group = observation?.reachability === 'ok' ? observation.groups[0] : undefined
   if (group === undefined) return false
   // A store has no log to follow: it serves as soon as it hears another member.
-  if (group.store !== undefined) return group.refill === undefined && observation?.links.some(({ connected }) => connected === true) === true
+  if (group.store !== undefined)
+    return group.refill === undefined && observation?.links.some(({ connected }) => connected === true) === true
   if (group.purpose === 'configuration') return typeof group.leaderId === 'string'
   const isLeftOut = group.rule === 'all' && group.role === 'learner'
   if (isLeftOut || leader === null || target === null || group.leaderId !== leader) return false

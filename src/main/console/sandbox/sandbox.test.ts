@@ -18,14 +18,22 @@ let prepare: (agent: FakeAgent) => void
 let observations: NodeObservation[]
 let states: SandboxState[]
 
-const make = (): Sandbox => sandboxIn(directory, () => host, { onObservation: (observation) => void observations.push(observation), onState: (state) => void states.push(state) })
+const make = (): Sandbox =>
+  sandboxIn(directory, () => host, {
+    onObservation: (observation) => void observations.push(observation),
+    onState: (state) => void states.push(state),
+  })
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date', 'performance'] })
   prepare = () => {}
   observations = []
   states = []
-  ;({ directory, host, agents } = madeUpHome(onTestFinished, (pid, name) => new FakeAgent(pid, name), (agent) => prepare(agent)))
+  ;({ directory, host, agents } = madeUpHome(
+    onTestFinished,
+    (pid, name) => new FakeAgent(pid, name),
+    (agent) => prepare(agent),
+  ))
   sandbox = make()
   const rounds = setInterval(() => sandbox.ask(), 500)
   onTestFinished(() => clearInterval(rounds))
@@ -61,7 +69,10 @@ const lastOf = (nodeId: string): NodeObservation | undefined => observations.fin
 it('a node whose host was out of reach runs once the host is back', async () => {
   const back = host
   let isAway = true
-  host = { ...back, start: (name) => (isAway ? Promise.resolve(fail('unreachable', 'nowhere does not answer.')) : back.start(name)) }
+  host = {
+    ...back,
+    start: (name) => (isAway ? Promise.resolve(fail('unreachable', 'nowhere does not answer.')) : back.start(name)),
+  }
   const created = await sandbox.create('Story', 1)
   const clusterId = created.ok ? created.value.clusterId : ''
   expect(await sandbox.start(clusterId)).toMatchObject({ ok: false, error: { code: 'unreachable' } })
@@ -78,10 +89,25 @@ describe('the nodes of a sandbox', () => {
   it('are told their faults before they open a socket, and again after a restart', async () => {
     const clusterId = await running()
     const rules = { to: 'n2', cut: true, latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax: null }
-    sandbox.cluster(clusterId)?.addFault({ kind: 'link', from: 'n1', to: 'n2', bothWays: false, cut: true, latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax: null })
+    sandbox
+      .cluster(clusterId)
+      ?.addFault({
+        kind: 'link',
+        from: 'n1',
+        to: 'n2',
+        bothWays: false,
+        cut: true,
+        latencyMs: 0,
+        jitterMs: 0,
+        loss: 0,
+        bytesPerSecondMax: null,
+      })
     expect(agents[0]?.heard.at(-1)).toEqual({ kind: 'link-rules', rules: [rules] })
     await sandbox.cluster(clusterId)?.act('n1', 'restart')
-    expect(agents[3]?.heard.slice(0, 2)).toMatchObject([{ kind: 'start-node', nodeId: 'n1' }, { kind: 'link-rules', rules: [rules] }])
+    expect(agents[3]?.heard.slice(0, 2)).toMatchObject([
+      { kind: 'start-node', nodeId: 'n1' },
+      { kind: 'link-rules', rules: [rules] },
+    ])
     expect(nodeOf(clusterId, 'n1')).toMatchObject({ state: 'running', restarts: 1 })
     await sandbox.cluster(clusterId)?.healAll()
     expect(agents[3]?.heard.at(-1)).toEqual({ kind: 'link-rules', rules: [] })
@@ -89,7 +115,8 @@ describe('the nodes of a sandbox', () => {
 
   it('that find no space stay down with their reason and are not started again', async () => {
     prepare = (agent) => {
-      if (agent.name.endsWith('n2')) agent.startsWith = { kind: 'failed', code: 'no-space', message: 'The disk is full.', hint: 'Free some.' }
+      if (agent.name.endsWith('n2'))
+        agent.startsWith = { kind: 'failed', code: 'no-space', message: 'The disk is full.', hint: 'Free some.' }
     }
     const created = await sandbox.create('Full', 3)
     const clusterId = created.ok ? created.value.clusterId : ''
@@ -122,7 +149,10 @@ describe('the nodes of a sandbox', () => {
       startedAtMs.push(Date.now())
       agents.at(-1)?.end({ code: null, signal: 'SIGKILL' })
       await turn()
-      expect(nodeOf(clusterId, 'n1')).toMatchObject({ state: 'starting', reason: expect.stringContaining('It is started again in') as string })
+      expect(nodeOf(clusterId, 'n1')).toMatchObject({
+        state: 'starting',
+        reason: expect.stringContaining('It is started again in') as string,
+      })
       while (agents.length === tries) await pass(500)
     }
     const waitsMs = startedAtMs.map((atMs, i) => atMs - (startedAtMs[i - 1] ?? atMs)).slice(1)
@@ -142,7 +172,10 @@ describe('the nodes of a sandbox', () => {
     expect(agents[0]?.signals).toEqual([])
     await pass(1_100)
     expect(agents[0]?.signals).toEqual(['SIGKILL'])
-    expect(nodeOf(clusterId, 'n1')).toMatchObject({ state: 'starting', reason: expect.stringContaining('said nothing for 60 s') as string })
+    expect(nodeOf(clusterId, 'n1')).toMatchObject({
+      state: 'starting',
+      reason: expect.stringContaining('said nothing for 60 s') as string,
+    })
     await pass(1_100)
     expect(nodeOf(clusterId, 'n1')).toMatchObject({ state: 'running', restarts: 1 })
   })
@@ -150,14 +183,20 @@ describe('the nodes of a sandbox', () => {
   it('that the system cannot fork say so', async () => {
     prepare = (agent) => void (agent.alive = false)
     const created = await sandbox.create('None', 1)
-    expect(await sandbox.start(created.ok ? created.value.clusterId : '')).toMatchObject({ error: { message: 'The system has no processes left.' } })
+    expect(await sandbox.start(created.ok ? created.value.clusterId : '')).toMatchObject({
+      error: { message: 'The system has no processes left.' },
+    })
   })
 
   it('that end unasked stay down, and tell why', async () => {
     const clusterId = await running()
     agents[1]?.end({ code: 70, signal: null })
     await pass(30_000)
-    expect(nodeOf(clusterId, 'n2')).toMatchObject({ state: 'failed', pid: null, reason: 'The process ended by itself (exit code 70).' })
+    expect(nodeOf(clusterId, 'n2')).toMatchObject({
+      state: 'failed',
+      pid: null,
+      reason: 'The process ended by itself (exit code 70).',
+    })
     expect(agents).toHaveLength(3)
     expect(await sandbox.cluster(clusterId)?.healAll()).toEqual(ok(null))
     expect(nodeOf(clusterId, 'n2')).toMatchObject({ state: 'running' })
@@ -248,13 +287,21 @@ describe('what is remembered', () => {
     const clusterId = await running()
     for (let round = 0; round < 5; round += 1) {
       const stopping = sandbox.stop(clusterId)
-      expect(await sandbox.start(clusterId)).toMatchObject({ error: { code: 'start-failed', message: expect.stringContaining('still being stopped') as string } })
+      expect(await sandbox.start(clusterId)).toMatchObject({
+        error: { code: 'start-failed', message: expect.stringContaining('still being stopped') as string },
+      })
       expect(await stopping).toEqual(ok(null))
       const starting = sandbox.start(clusterId)
       expect((await Promise.all([starting, sandbox.stop(clusterId)]))[1]).toEqual(ok(null))
-      expect(JSON.parse(readFileSync(path.join(directory, clusterId, 'cluster.json'), 'utf8'))).toMatchObject({ clusterId, running: false })
+      expect(JSON.parse(readFileSync(path.join(directory, clusterId, 'cluster.json'), 'utf8'))).toMatchObject({
+        clusterId,
+        running: false,
+      })
       expect(await sandbox.start(clusterId)).toEqual(ok(null))
-      expect(JSON.parse(readFileSync(path.join(directory, clusterId, 'cluster.json'), 'utf8'))).toMatchObject({ clusterId, running: true })
+      expect(JSON.parse(readFileSync(path.join(directory, clusterId, 'cluster.json'), 'utf8'))).toMatchObject({
+        clusterId,
+        running: true,
+      })
     }
   })
 
@@ -270,7 +317,9 @@ describe('what is remembered', () => {
   it('refuses nodes and faults that do not exist', async () => {
     const clusterId = await running()
     expect(await sandbox.cluster(clusterId)?.act('n9', 'kill')).toMatchObject({ error: { code: 'not-found' } })
-    expect(sandbox.cluster(clusterId)?.addFault({ kind: 'partition', groups: [['n1', 'n9']] })).toMatchObject({ error: { code: 'not-found' } })
+    expect(sandbox.cluster(clusterId)?.addFault({ kind: 'partition', groups: [['n1', 'n9']] })).toMatchObject({
+      error: { code: 'not-found' },
+    })
     expect(await sandbox.cluster(clusterId)?.removeFault('fault-x')).toMatchObject({ error: { code: 'not-found' } })
     expect(sandbox.state('etcd-1')).toMatchObject({ error: { code: 'not-a-sandbox' } })
     expect(await sandbox.cluster(clusterId)?.act('n1', 'resume')).toMatchObject({ error: { code: 'wrong-state' } })

@@ -11,7 +11,14 @@ import { planOptions, type OptionsCode, type PlanCode } from './change-options'
 import { inTurn } from './claims'
 import { clearCluster, formerPlaces } from './clearing'
 import { Cluster } from './cluster'
-import { homeOf, hostsOf, readClusterFiles, writeClusterFile, type ClusterFile, type FoundClusters } from './cluster-file'
+import {
+  homeOf,
+  hostsOf,
+  readClusterFiles,
+  writeClusterFile,
+  type ClusterFile,
+  type FoundClusters,
+} from './cluster-file'
 import { makeFiles, planCluster, type Placement } from './creating'
 import { Copies, findLeft, keepLeft, movedTo, placesOf, type AttachCode, type LeftCluster, type Visit } from './copies'
 import { loadFor } from './cluster-load'
@@ -58,10 +65,20 @@ export class Sandbox {
     return this.entries.has(clusterId)
   }
 
-  async create(name: string, count: number, protocol: ProtocolName = 'raft', options?: ProtocolOptions, placement: Placement = {}): Promise<Result<ClusterFile, 'too-many' | LifeCode>> {
+  async create(
+    name: string,
+    count: number,
+    protocol: ProtocolName = 'raft',
+    options?: ProtocolOptions,
+    placement: Placement = {},
+  ): Promise<Result<ClusterFile, 'too-many' | LifeCode>> {
     if (this.closed) return ending()
     if (this.entries.size + this.creating >= SANDBOX_LIMITS.clustersMax) {
-      return fail('too-many', `There are ${SANDBOX_LIMITS.clustersMax} local clusters already.`, 'Delete one that is no longer needed.')
+      return fail(
+        'too-many',
+        `There are ${SANDBOX_LIMITS.clustersMax} local clusters already.`,
+        'Delete one that is no longer needed.',
+      )
     }
     this.creating += 1
     try {
@@ -78,8 +95,14 @@ export class Sandbox {
     }
   }
 
-  /** Takes up what another console left on the cluster's hosts. `name` null: the only cluster on the host that is named. */
-  async attach(place: Place, name: string | null, visit?: Visit): Promise<Result<ClusterFile, AttachCode | 'name-taken'>> {
+  /**
+   * Takes up what another console left on the cluster's hosts. `name` null: the only cluster on the host that is named.
+   */
+  async attach(
+    place: Place,
+    name: string | null,
+    visit?: Visit,
+  ): Promise<Result<ClusterFile, AttachCode | 'name-taken'>> {
     const found = await findLeft(place, name, this.options.hostOf, visit)
     if (!found.ok) return found
     const { clusterId, name: called } = found.value.file
@@ -121,8 +144,14 @@ export class Sandbox {
       await Promise.all([cluster.stop(), this.remember(entry, false)])
       return true
     }
-    const kept = await this.replace(entry, { ...left, file: { ...left.file, unreached: [...formerPlaces(cluster.file)] } })
-    if (!kept.ok) this.options.log.warn(`Another console has changed ${name}, and this one could not keep the change: ${kept.error.message}`)
+    const kept = await this.replace(entry, {
+      ...left,
+      file: { ...left.file, unreached: [...formerPlaces(cluster.file)] },
+    })
+    if (!kept.ok)
+      this.options.log.warn(
+        `Another console has changed ${name}, and this one could not keep the change: ${kept.error.message}`,
+      )
     return kept.ok
   }
 
@@ -146,7 +175,10 @@ export class Sandbox {
     if (placesOf(entry.cluster.file).every((place) => place.config === config)) return ok(null)
     await entry.writing
     const running = this.running.has(clusterId)
-    const moved = await this.replace(entry, { file: movedTo({ ...entry.cluster.file, running, revision: entry.revision }, config), secrets: {} })
+    const moved = await this.replace(entry, {
+      file: movedTo({ ...entry.cluster.file, running, revision: entry.revision }, config),
+      secrets: {},
+    })
     return !moved.ok ? moved : running ? this.takeUpAgain(clusterId) : ok(null)
   }
 
@@ -154,17 +186,28 @@ export class Sandbox {
     return this.lookedAt.has(clusterId) ? this.look(clusterId) : this.start(clusterId)
   }
 
-  /** Observes a cluster that runs on other hosts. Members that are down stay down, and an interrupted operation waits. */
+  /**
+   * Observes a cluster that runs on other hosts. Members that are down stay down, and an interrupted operation waits.
+   */
   async look(clusterId: string): Promise<Result<null, Missing>> {
     this.lookedAt.add(clusterId)
     const entry = await this.current(clusterId)
-    if (entry?.cluster.isIdle === true && this.running.has(clusterId) && !entry.isGone && placesOf(entry.cluster.file).length > 0) await entry.cluster.look()
+    if (
+      entry?.cluster.isIdle === true &&
+      this.running.has(clusterId) &&
+      !entry.isGone &&
+      placesOf(entry.cluster.file).length > 0
+    )
+      await entry.cluster.look()
     if (entry?.isGone) await this.leaveHosts(entry.cluster.file)
     return entry ? ok(null) : this.missing(clusterId)
   }
 
   /** Waits for other consoles, if the cluster can have any. Leaves its hosts if it is gone afterwards. */
-  private async alone(clusterId: string, work: () => Promise<Result<null, LifeCode | Missing>>): ReturnType<typeof work> {
+  private async alone(
+    clusterId: string,
+    work: () => Promise<Result<null, LifeCode | Missing>>,
+  ): ReturnType<typeof work> {
     const entry = this.entries.get(clusterId)
     if (!entry) return this.missing(clusterId)
     const done = await (entry.isNew || placesOf(entry.cluster.file).length === 0 ? work() : inTurn(entry.cluster, work))
@@ -180,11 +223,14 @@ export class Sandbox {
     const entry = await this.current(clusterId)
     if (!entry) return this.missing(clusterId)
     if (this.closed) return ending()
-    if (entry.isGone) return fail('start-failed', 'Another console has removed this cluster from its hosts.', 'Remove it here too.')
-    if (entry.cluster.phase === 'stopping') return fail('start-failed', 'The cluster is still being stopped.', 'Start it once it has stopped.')
+    if (entry.isGone)
+      return fail('start-failed', 'Another console has removed this cluster from its hosts.', 'Remove it here too.')
+    if (entry.cluster.phase === 'stopping')
+      return fail('start-failed', 'The cluster is still being stopped.', 'Start it once it has stopped.')
     if (!this.lookedAt.delete(clusterId) && !entry.cluster.isIdle) return ok(null)
     const { refusal, operation } = entry.cluster.operations
-    if (refusal !== null && operation?.kind === 'options' && operation.steps.every(({ step }) => step === 'waiting')) return fail('start-failed', 'Its options are being changed at this moment.', 'Start it again in a moment.')
+    if (refusal !== null && operation?.kind === 'options' && operation.steps.every(({ step }) => step === 'waiting'))
+      return fail('start-failed', 'Its options are being changed at this moment.', 'Start it again in a moment.')
     const [remembered, started] = await Promise.all([this.remember(entry, true), entry.cluster.start()])
     await goOn(entry.cluster)
     return started.ok ? remembered : started
@@ -229,10 +275,14 @@ export class Sandbox {
     return this.entries.get(clusterId)?.cluster
   }
 
-  /** Returns the cluster once the member is in sight, or the time to connect is over. A late ping, or another console's change, hides it for a moment. */
+  /**
+   * Returns the cluster once the member is in sight, or the time to connect is over. A late ping, or another console's
+   * change, hides it for a moment.
+   */
   async untilSeen(clusterId: string, nodeId: string): Promise<Cluster | undefined> {
     const endMs = performance.now() + SANDBOX_LIMITS.connectGraceMs
-    while (this.cluster(clusterId)?.unseen([nodeId]) && performance.now() < endMs) await sleep(SANDBOX_LIMITS.changedObserveEveryMs)
+    while (this.cluster(clusterId)?.unseen([nodeId]) && performance.now() < endMs)
+      await sleep(SANDBOX_LIMITS.changedObserveEveryMs)
     return this.cluster(clusterId)
   }
 
@@ -250,7 +300,11 @@ export class Sandbox {
   }
 
   /** Gives the node it was about. */
-  async changeMembers(clusterId: string, change: SandboxMemberChange, host?: Place): Promise<Result<{ readonly nodeId: string }, Missing | MemberCode>> {
+  async changeMembers(
+    clusterId: string,
+    change: SandboxMemberChange,
+    host?: Place,
+  ): Promise<Result<{ readonly nodeId: string }, Missing | MemberCode>> {
     const entry = this.entries.get(clusterId)
     if (!entry) return this.missing(clusterId)
     const changed = await changeMembers(entry.cluster, change, host)
@@ -260,11 +314,17 @@ export class Sandbox {
     return changed
   }
 
-  async transferLeadership(clusterId: string, to: string | null, group?: number): Promise<Result<null, Missing | TransferCode>> {
+  async transferLeadership(
+    clusterId: string,
+    to: string | null,
+    group?: number,
+  ): Promise<Result<null, Missing | TransferCode>> {
     const entry = this.entries.get(clusterId)
     if (!entry) return this.missing(clusterId)
     const { refusal, operation } = entry.cluster.operations
-    return refusal !== null && operation?.kind === 'options' ? { ok: false, error: refusal } : transferLeadership(entry.cluster, to, group)
+    return refusal !== null && operation?.kind === 'options'
+      ? { ok: false, error: refusal }
+      : transferLeadership(entry.cluster, to, group)
   }
 
   /** Goes on without the majority, which is given up. */
@@ -278,7 +338,10 @@ export class Sandbox {
 
   async restartTerms(clusterId: string): Promise<Result<null, Missing | RestartTermsCode>> {
     const cluster = this.entries.get(clusterId)?.cluster
-    return cluster?.operations.start({ kind: 'restart-terms', begin: () => restartTerms(cluster) }) ?? this.missing(clusterId)
+    return (
+      cluster?.operations.start({ kind: 'restart-terms', begin: () => restartTerms(cluster) }) ??
+      this.missing(clusterId)
+    )
   }
 
   async planOptions(clusterId: string, wanted: ProtocolOptions): Promise<Result<OptionsPlan, Missing | PlanCode>> {
@@ -299,18 +362,27 @@ export class Sandbox {
     return cluster === undefined ? this.missing(clusterId) : beginUpgrade(cluster)
   }
 
-  /** A change of the options leaves the members that have the new values with them; a replacement takes the new node back. */
+  /**
+   * A change of the options leaves the members that have the new values with them; a replacement takes the new node
+   * back.
+   */
   async cancel(clusterId: string, kind: Operation['kind']): Promise<Result<null, Missing | 'wrong-state'>> {
     const cluster = this.entries.get(clusterId)?.cluster
     if (!cluster) return this.missing(clusterId)
     await showRunningPlan(cluster)
-    return (await cluster.operations.cancel(kind)) ? ok(null) : fail('wrong-state', 'Nothing of this kind is under way.', 'Look at how it ended.')
+    return (await cluster.operations.cancel(kind))
+      ? ok(null)
+      : fail('wrong-state', 'Nothing of this kind is under way.', 'Look at how it ended.')
   }
 
-  async startLoad(clusterId: string, settings: LoadSettings): Promise<Result<null, Missing | 'not-running' | 'start-failed'>> {
+  async startLoad(
+    clusterId: string,
+    settings: LoadSettings,
+  ): Promise<Result<null, Missing | 'not-running' | 'start-failed'>> {
     const entry = this.entries.get(clusterId)
     if (!entry) return this.missing(clusterId)
-    if (entry.cluster.phase === 'stopped' || entry.cluster.phase === 'stopping') return fail('not-running', 'The cluster is not running.', 'Start it first.')
+    if (entry.cluster.phase === 'stopped' || entry.cluster.phase === 'stopping')
+      return fail('not-running', 'The cluster is not running.', 'Start it first.')
     return entry.load.start(settings)
   }
 
@@ -321,20 +393,26 @@ export class Sandbox {
       void showRunningPlan(entry.cluster)
       if (entry.isGone || performance.now() - entry.lookedAtMs < SANDBOX_LIMITS.copyLookEveryMs) continue
       entry.lookedAtMs = performance.now()
-      if (entry.cluster.operations.refusal === null) void this.keepUp(entry).then(() => (entry.isGone ? this.leaveHosts(entry.cluster.file) : undefined))
+      if (entry.cluster.operations.refusal === null)
+        void this.keepUp(entry).then(() => (entry.isGone ? this.leaveHosts(entry.cluster.file) : undefined))
     }
   }
 
   /** Ends all processes of this machine; each cluster is remembered as running or not, as it was. */
   async close(): Promise<void> {
     this.closed = true
-    await Promise.all([...this.entries.values()].map(async (entry) => {
-      await entry.cluster.operations.close()
-      await Promise.all([entry.load.stop(SANDBOX_LIMITS.closeTimeoutMs), entry.cluster.leave(SANDBOX_LIMITS.closeTimeoutMs)])
-      entry.cluster.unobserve()
-      await entry.writing
-      await orAfter(entry.copies.settled(), SANDBOX_LIMITS.closeTimeoutMs, undefined)
-    }))
+    await Promise.all(
+      [...this.entries.values()].map(async (entry) => {
+        await entry.cluster.operations.close()
+        await Promise.all([
+          entry.load.stop(SANDBOX_LIMITS.closeTimeoutMs),
+          entry.cluster.leave(SANDBOX_LIMITS.closeTimeoutMs),
+        ])
+        entry.cluster.unobserve()
+        await entry.writing
+        await orAfter(entry.copies.settled(), SANDBOX_LIMITS.closeTimeoutMs, undefined)
+      }),
+    )
   }
 
   private files(): readonly ClusterFile[] {
@@ -344,7 +422,9 @@ export class Sandbox {
   /** Returns the hosts among these that no cluster has a member on. */
   private unneeded(places: readonly Place[]): readonly Host[] {
     const { hostOf } = this.options
-    const needed = [...this.entries.values()].flatMap(({ cluster, isGone }) => (isGone ? [] : hostsOf(cluster.file, hostOf)))
+    const needed = [...this.entries.values()].flatMap(({ cluster, isGone }) =>
+      isGone ? [] : hostsOf(cluster.file, hostOf),
+    )
     return [...new Set(places.map((host) => hostOf({ nodeId: '', host })))].filter((host) => !needed.includes(host))
   }
 
@@ -357,15 +437,32 @@ export class Sandbox {
     const { directory, hostOf, zoneOf, log, nowMs, onObservation, onState } = this.options
     const home = homeOf(directory, clusterId)
     const cluster: Cluster = new Cluster({
-      file, home, hostOf, zoneOf, log, nowMs, onObservation,
+      file,
+      home,
+      hostOf,
+      zoneOf,
+      log,
+      nowMs,
+      onObservation,
       onState: () => onState(cluster.state()),
       onNodes: () => this.nodesChanged(clusterId),
       write: () => this.write(entry, () => true),
-      follow: () => this.keepUp(entry), published: () => published(this.entries.get(clusterId) ?? entry),
+      follow: () => this.keepUp(entry),
+      published: () => published(this.entries.get(clusterId) ?? entry),
       clusters: () => this.files(),
     })
     const load = loadFor(cluster, this.options)
-    const entry: Entry = { cluster, load, copies: new Copies({ home, hostOf, log }), revision: file.revision ?? 0, isGone: false, lookedAtMs: performance.now(), isNew, following: null, writing: Promise.resolve(ok(null)) }
+    const entry: Entry = {
+      cluster,
+      load,
+      copies: new Copies({ home, hostOf, log }),
+      revision: file.revision ?? 0,
+      isGone: false,
+      lookedAtMs: performance.now(),
+      isNew,
+      following: null,
+      writing: Promise.resolve(ok(null)),
+    }
     this.entries.set(clusterId, entry)
     cluster.observe()
     if (file.running) this.running.add(clusterId)
@@ -377,25 +474,34 @@ export class Sandbox {
     entry.load.membersChanged()
     this.options.onMembers(clusterId)
     void this.write(entry, () => true).then((written) => {
-      if (!written.ok) this.options.log.error(`The nodes of ${clusterId} could not be remembered: ${written.error.message}`)
+      if (!written.ok)
+        this.options.log.error(`The nodes of ${clusterId} could not be remembered: ${written.error.message}`)
     })
   }
 
   private remember(entry: Entry, running: boolean): Promise<Result<null, LifeCode>> {
     const { clusterId } = entry.cluster.file
-    return this.write(entry, () => {
-      if (this.running.has(clusterId) === running) return false
-      if (running) this.running.add(clusterId)
-      else this.running.delete(clusterId)
-      return true
-    }, true)
+    return this.write(
+      entry,
+      () => {
+        if (this.running.has(clusterId) === running) return false
+        if (running) this.running.add(clusterId)
+        else this.running.delete(clusterId)
+        return true
+      },
+      true,
+    )
   }
 
   /**
-   * One write after the other: they share a temporary file, and the last word has to stand. `change` says whether there is anything to write. What is only
-   * learnt from the members (`isOwn` false) every console learns by itself.
+   * One write after the other: they share a temporary file, and the last word has to stand. `change` says whether there
+   * is anything to write. What is only learnt from the members (`isOwn` false) every console learns by itself.
    */
-  private write(entry: Entry, change: () => boolean, isOwn = entry.cluster.operations.refusal !== null): Entry['writing'] {
+  private write(
+    entry: Entry,
+    change: () => boolean,
+    isOwn = entry.cluster.operations.refusal !== null,
+  ): Entry['writing'] {
     const written = entry.writing.then(async () => {
       const { file } = entry.cluster
       const { clusterId } = file

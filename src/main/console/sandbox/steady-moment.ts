@@ -1,4 +1,7 @@
-/** What a decision about a cluster rests on. An election or one late answer is no reason to refuse a change, or to give members up. */
+/**
+ * What a decision about a cluster rests on. An election or one late answer is no reason to refuse a change, or to give
+ * members up.
+ */
 import type { ClusterMoment } from '../../../core/observation'
 import { derive } from '../../../core/observe'
 import type { Cluster } from './cluster'

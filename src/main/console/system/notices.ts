@@ -16,7 +16,13 @@ export function createNotices(nowMs: () => number, onChange: () => void) {
   return {
     list: (): readonly SystemNotice[] => notices,
     /** One and the same id replaces the earlier notice. */
-    raise: (id: string, severity: SystemNotice['severity'], key: string, parameters: Parameters = {}, dismissible = true): void => {
+    raise: (
+      id: string,
+      severity: SystemNotice['severity'],
+      key: string,
+      parameters: Parameters = {},
+      dismissible = true,
+    ): void => {
       const notice: SystemNotice = { id, atMs: nowMs(), severity, sentence: { key, parameters }, dismissible }
       replace([...notices.filter((each) => each.id !== id), notice].slice(-NOTICES_MAX))
     },

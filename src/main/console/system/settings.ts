@@ -14,7 +14,10 @@ export function createSettings(document: SettingsDocument, onChange: (settings: 
   return {
     get: (): Settings => document.get(),
     /** Fields left out, or undefined, stay as they are. */
-    change: (change: { readonly [Field in keyof Settings]?: Settings[Field] | undefined }): Result<Settings, 'internal'> => {
+    change: (change: { readonly [Field in keyof Settings]?: Settings[Field] | undefined }): Result<
+      Settings,
+      'internal'
+    > => {
       const given = Object.entries(change).filter(([, value]) => value !== undefined)
       const settings: Settings = { ...document.get(), ...(Object.fromEntries(given) as Partial<Settings>) }
       const written = document.set(settings)

@@ -20,7 +20,10 @@ function isNewer(release: string, running: string): boolean {
 
 async function readRelease(address: string, stop: AbortSignal): Promise<v.InferOutput<typeof releaseSchema>> {
   // A redirect could lead away from https.
-  const response = await fetch(address, { redirect: 'error', signal: AbortSignal.any([stop, AbortSignal.timeout(LIMITS.timeoutMs)]) })
+  const response = await fetch(address, {
+    redirect: 'error',
+    signal: AbortSignal.any([stop, AbortSignal.timeout(LIMITS.timeoutMs)]),
+  })
   let content = Buffer.alloc(0)
   for await (const chunk of response.body ?? []) {
     content = Buffer.concat([content, chunk as Uint8Array])
@@ -59,11 +62,20 @@ export class Updates {
   }
 
   private async look(): Promise<void> {
-    const { address, notices, stop: { signal } } = this
+    const {
+      address,
+      notices,
+      stop: { signal },
+    } = this
     const release = await readRelease(address, signal).catch(() => null)
     if (signal.aborted) return
     if (release === null) notices.raise(NOTICE, 'info', 'notice.update-unknown', { address })
-    else if (isNewer(release.version, this.version)) notices.raise(NOTICE, 'info', 'notice.update', { version: release.version, running: this.version, link: release.url })
+    else if (isNewer(release.version, this.version))
+      notices.raise(NOTICE, 'info', 'notice.update', {
+        version: release.version,
+        running: this.version,
+        link: release.url,
+      })
     else notices.withdraw(NOTICE)
   }
 }

@@ -38,11 +38,17 @@ export class Clients {
     this.bench = bench
     this.startedAtMs = startedAtMs
     this.strongest = levelsOf(protocol, options, nodes.length)[0] ?? 'eventual'
-    this.cluster = connectCluster({ credentials: credentials.value, protocol, members: nodes.map(({ nodeId, address, port }) => ({ nodeId, host: address, port })) })
+    this.cluster = connectCluster({
+      credentials: credentials.value,
+      protocol,
+      members: nodes.map(({ nodeId, address, port }) => ({ nodeId, host: address, port })),
+    })
   }
 
   operations(): readonly RealOperation[] {
-    return this.recorder.history().operations.map((operation) => ({ ...operation, node: this.nodes[operation.index] ?? '?' }))
+    return this.recorder
+      .history()
+      .operations.map((operation) => ({ ...operation, node: this.nodes[operation.index] ?? '?' }))
   }
 
   /** Ends the requests that are under way. */
@@ -53,7 +59,11 @@ export class Clients {
   /** A request that has to be answered is repeated if it was not, for example because an election came between. */
   async ask(ask: Ask): Promise<void> {
     for (const key of ask.keys) {
-      for (const endMs = performance.now() + BENCH_LIMITS.patienceMs; performance.now() < endMs; await this.bench.pause(PAUSE_MS)) {
+      for (
+        const endMs = performance.now() + BENCH_LIMITS.patienceMs;
+        performance.now() < endMs;
+        await this.bench.pause(PAUSE_MS)
+      ) {
         const value = await this.request(ask, key)
         if (ask.mayFail === true || (value !== undefined && (value !== null || ask.untilFound !== true))) break
       }
@@ -69,17 +79,36 @@ export class Clients {
   }
 
   /** Returns undefined if no answer came. */
-  private async request({ client, f, at, level = this.strongest, hasSession = true, mayFail = false }: Ask, key: string): Promise<Value | undefined> {
+  private async request(
+    { client, f, at, level = this.strongest, hasSession = true, mayFail = false }: Ask,
+    key: string,
+  ): Promise<Value | undefined> {
     const positions = (hasSession && this.sessions.get(client)) || new SessionPositions()
     if (hasSession) this.sessions.set(client, positions)
     const input = f === 'write' ? ++this.written : null
     const index = this.recorder.invoke(client, f, key, input, Date.now() - this.startedAtMs)
     if (at !== undefined) this.nodes[index] = at
-    const view = atLevel(this.cluster, { level, positions, member: at, onSource: ({ by }) => { this.nodes[index] = by.join(', ') } })
+    const view = atLevel(this.cluster, {
+      level,
+      positions,
+      member: at,
+      onSource: ({ by }) => {
+        this.nodes[index] = by.join(', ')
+      },
+    })
     const deadlineMs = view.nowMs() + (mayFail ? SHORT_PATIENCE_MS : BENCH_LIMITS.patienceMs)
-    const outcome = input === null
-      ? await query(view, { kind: this.bench.state.options.conflicts === 'siblings' ? 'versions' : 'get', key: this.prefix + key }, deadlineMs)
-      : await operateOnce(view, { kind: 'put', key: this.prefix + key, value: Buffer.from(String(input)) }, deadlineMs)
+    const outcome =
+      input === null
+        ? await query(
+            view,
+            { kind: this.bench.state.options.conflicts === 'siblings' ? 'versions' : 'get', key: this.prefix + key },
+            deadlineMs,
+          )
+        : await operateOnce(
+            view,
+            { kind: 'put', key: this.prefix + key, value: Buffer.from(String(input)) },
+            deadlineMs,
+          )
     const value = outcome.kind === 'answered' ? valueOf(outcome.reply) : undefined
     const ending = value !== undefined ? 'ok' : input === null || outcome.kind === 'failed' ? 'fail' : 'info'
     this.recorder.complete(index, ending, input === null ? value : null, Date.now() - this.startedAtMs)

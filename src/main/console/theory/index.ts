@@ -5,12 +5,16 @@ import { fail, ok, type Result } from '../../../core/base'
 import type { ConsoleClient } from '../../../wire/client'
 import type { Handlers } from '../../../wire/handlers'
 
-export type OpenScratch = () => Promise<Result<{ readonly client: ConsoleClient; readonly release: () => Promise<void> }>>
+export type OpenScratch = () => Promise<
+  Result<{ readonly client: ConsoleClient; readonly release: () => Promise<void> }>
+>
 
 const NOTHING_YET: TheoryRun = { steps: [], leftMs: null, moment: null, verdict: null, failure: null }
 
 export class TheoryRuns {
-  readonly handlers: Handlers<typeof theoryContract> = { 'theory.run': (wanted, sink) => ok(this.start(wanted, sink.push)) }
+  readonly handlers: Handlers<typeof theoryContract> = {
+    'theory.run': (wanted, sink) => ok(this.start(wanted, sink.push)),
+  }
   private readonly folder: string
   private readonly open: OpenScratch
   /** Null once the run has its result or was cancelled. */
@@ -33,33 +37,56 @@ export class TheoryRuns {
   /** Returns the function that cancels the run. */
   private start(wanted: TheoryWanted, push: (run: TheoryRun) => void): () => void {
     if (this.running?.signal.aborted === false) {
-      push({ ...NOTHING_YET, failure: { code: 'wrong-state', message: 'Another scenario is running on real processes.', hint: 'Wait for its end, or cancel it.' } })
+      push({
+        ...NOTHING_YET,
+        failure: {
+          code: 'wrong-state',
+          message: 'Another scenario is running on real processes.',
+          hint: 'Wait for its end, or cancel it.',
+        },
+      })
       return () => undefined
     }
     const running = new AbortController()
     let latest = NOTHING_YET
     this.running = running
     this.cleared = this.cleared.then(async () => {
-      const ended = await this.run(wanted, running.signal, (run) => { push(latest = run) }).catch((error: unknown) => fail('internal', `The run failed: ${String(error)}`))
+      const ended = await this.run(wanted, running.signal, (run) => {
+        push((latest = run))
+      }).catch((error: unknown) => fail('internal', `The run failed: ${String(error)}`))
       await this.clear()
       if (this.running === running) this.running = null
       push({ ...latest, leftMs: null, ...(ended.ok ? { verdict: ended.value } : { failure: ended.error }) })
     })
-    return () => { running.abort() }
+    return () => {
+      running.abort()
+    }
   }
 
-  private async run({ id, ...question }: TheoryWanted, signal: AbortSignal, onProgress: (run: TheoryRun) => void): Promise<Result<unknown>> {
+  private async run(
+    { id, ...question }: TheoryWanted,
+    signal: AbortSignal,
+    onProgress: (run: TheoryRun) => void,
+  ): Promise<Result<unknown>> {
     // Most consoles never need the scenarios and their checkers.
-    const [{ canRunOnProcesses, Inquiry, scenarioOf }, { Bench, concludeOnProcesses }] = await Promise.all([import('../../../theory'), import('./run')])
+    const [{ canRunOnProcesses, Inquiry, scenarioOf }, { Bench, concludeOnProcesses }] = await Promise.all([
+      import('../../../theory'),
+      import('./run'),
+    ])
     const scenario = scenarioOf(id)
     if (scenario === null) return fail('not-found', 'There is no such scenario.')
     const inquiry = new Inquiry(scenario, question, 'processes')
-    if (!canRunOnProcesses(scenario, inquiry.settings, inquiry.half)) return fail('invalid-input', 'Real processes cannot run this scenario with these settings.', 'Use the simulator.')
+    if (!canRunOnProcesses(scenario, inquiry.settings, inquiry.half))
+      return fail('invalid-input', 'Real processes cannot run this scenario with these settings.', 'Use the simulator.')
     if (signal.aborted) return fail('cancelled', 'The run was cancelled.')
     const scratch = await this.open()
     if (!scratch.ok) return scratch
     const bench = new Bench(scratch.value.client)
-    return concludeOnProcesses(bench, inquiry, signal, onProgress).finally(scratch.value.release).finally(() => { bench.removeSockets() })
+    return concludeOnProcesses(bench, inquiry, signal, onProgress)
+      .finally(scratch.value.release)
+      .finally(() => {
+        bench.removeSockets()
+      })
   }
 
   private clear(): Promise<void> {

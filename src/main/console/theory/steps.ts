@@ -10,7 +10,15 @@ import { Clients } from './clients'
 type StepOf<Do extends ProcessStep['do']> = Extract<ProcessStep, { readonly do: Do }>
 
 const LOAD = { ratePerSecond: 40, valueBytes: 64, readShare: 0.25, clients: 2 }
-const UNHARMED = { kind: 'link', bothWays: false, cut: false, latencyMs: 0, jitterMs: 0, loss: 0, bytesPerSecondMax: null } as const satisfies Partial<LinkFault>
+const UNHARMED = {
+  kind: 'link',
+  bothWays: false,
+  cut: false,
+  latencyMs: 0,
+  jitterMs: 0,
+  loss: 0,
+  bytesPerSecondMax: null,
+} as const satisfies Partial<LinkFault>
 const OPTION_STEP_ENTRIES = 1_000
 
 export class SideRun {
@@ -47,14 +55,24 @@ export class SideRun {
         onStep()
         const nodeId = 'node' in step ? this.idOf(step.node) : null
         const began = { step, atMs: Date.now(), afterEvent: bench.events.at(-1)?.id ?? 0 }
-        const refusal = step.do === 'offer' ? await this.offer(step) : await this.carryOut(step, nodeId ?? '').then(() => null)
+        const refusal =
+          step.do === 'offer' ? await this.offer(step) : await this.carryOut(step, nodeId ?? '').then(() => null)
         deeds.push({ ...began, refusal, nodeId: step.do === 'add' ? this.joined : nodeId })
       }
       this.isOver = true
       await this.writing
       await bench.pause(0)
       const events = bench.events.map((event) => ({ ...event, key: event.sentence.key }))
-      return { cluster: this.side.cluster, first, last: bench.sight(), looks, deeds, events, lists: [...bench.lists], operations: clients.operations() }
+      return {
+        cluster: this.side.cluster,
+        first,
+        last: bench.sight(),
+        looks,
+        deeds,
+        events,
+        lists: [...bench.lists],
+        operations: clients.operations(),
+      }
     } finally {
       bench.stop.removeEventListener('abort', end)
       end()
@@ -74,27 +92,49 @@ export class SideRun {
     const { bench } = this
     const { clusterId } = bench
     switch (step.do) {
-      case 'look': return this.look(step)
-      case 'kill': case 'stop': case 'start': return bench.call('sandbox.node', { clusterId, nodeId, action: step.do })
-      case 'freeze': return this.freeze(nodeId)
-      case 'lead': return bench.call('sandbox.transfer', { clusterId, to: nodeId }, () => this.leader === nodeId)
-      case 'add': return this.add()
-      case 'remove': return bench.remove(nodeId)
-      case 'heal': return bench.call('sandbox.healAll', { clusterId })
-      case 'load': return bench.call('load.start', { clusterId, settings: LOAD })
-      case 'stop-all': return bench.call('sandbox.stop', { clusterId })
-      case 'start-all': return bench.call('sandbox.start', { clusterId })
-      case 'raise-option': return this.raiseOption()
-      case 'slow': return this.harm({ ...UNHARMED, from: step.from, to: step.to, latencyMs: step.latencyMs })
-      case 'lose': return this.harm({ ...UNHARMED, from: step.from, to: step.to, loss: step.share })
-      case 'double': return this.harm({ ...UNHARMED, from: step.from, to: step.to, duplication: step.share })
-      case 'cut': return this.harm({ ...UNHARMED, from: step.from, to: step.to, cut: true, bothWays: step.isOneWay !== true })
-      case 'partition': return this.harm({ kind: 'partition', groups: step.groups.map((group) => [...group]) })
-      case 'rules': return this.setRules(step)
-      case 'ask': return this.clients.ask(step)
-      case 'write-on': return void (this.writing = this.clients.writeWhile(() => !this.isOver))
+      case 'look':
+        return this.look(step)
+      case 'kill':
+      case 'stop':
+      case 'start':
+        return bench.call('sandbox.node', { clusterId, nodeId, action: step.do })
+      case 'freeze':
+        return this.freeze(nodeId)
+      case 'lead':
+        return bench.call('sandbox.transfer', { clusterId, to: nodeId }, () => this.leader === nodeId)
+      case 'add':
+        return this.add()
+      case 'remove':
+        return bench.remove(nodeId)
+      case 'heal':
+        return bench.call('sandbox.healAll', { clusterId })
+      case 'load':
+        return bench.call('load.start', { clusterId, settings: LOAD })
+      case 'stop-all':
+        return bench.call('sandbox.stop', { clusterId })
+      case 'start-all':
+        return bench.call('sandbox.start', { clusterId })
+      case 'raise-option':
+        return this.raiseOption()
+      case 'slow':
+        return this.harm({ ...UNHARMED, from: step.from, to: step.to, latencyMs: step.latencyMs })
+      case 'lose':
+        return this.harm({ ...UNHARMED, from: step.from, to: step.to, loss: step.share })
+      case 'double':
+        return this.harm({ ...UNHARMED, from: step.from, to: step.to, duplication: step.share })
+      case 'cut':
+        return this.harm({ ...UNHARMED, from: step.from, to: step.to, cut: true, bothWays: step.isOneWay !== true })
+      case 'partition':
+        return this.harm({ kind: 'partition', groups: step.groups.map((group) => [...group]) })
+      case 'rules':
+        return this.setRules(step)
+      case 'ask':
+        return this.clients.ask(step)
+      case 'write-on':
+        return void (this.writing = this.clients.writeWhile(() => !this.isOver))
       // The record is altered when it is judged.
-      case 'alter': return null
+      case 'alter':
+        return null
     }
   }
 
@@ -120,7 +160,11 @@ export class SideRun {
   private async add(): Promise<void> {
     const { bench } = this
     const { length } = bench.state.nodes
-    await bench.call('sandbox.member', { clusterId: bench.clusterId, change: { kind: 'add' } }, () => bench.state.nodes.length > length)
+    await bench.call(
+      'sandbox.member',
+      { clusterId: bench.clusterId, change: { kind: 'add' } },
+      () => bench.state.nodes.length > length,
+    )
     await bench.until(() => bench.state.nodes.length > length)
     this.joined = bench.state.nodes.at(-1)?.nodeId ?? ''
   }
@@ -128,8 +172,14 @@ export class SideRun {
   /** A change that stopped half way goes on when it is asked for again. */
   private async raiseOption(): Promise<void> {
     const { bench } = this
-    const options = { snapshotAfterEntries: present(bench.state.options.snapshotAfterEntries, 'every protocol takes snapshots') + OPTION_STEP_ENTRIES }
-    const isDone = (): boolean => [bench.state.options, ...bench.state.nodes.flatMap(({ runsWith }) => runsWith ?? [])].every((each) => each.snapshotAfterEntries === options.snapshotAfterEntries)
+    const options = {
+      snapshotAfterEntries:
+        present(bench.state.options.snapshotAfterEntries, 'every protocol takes snapshots') + OPTION_STEP_ENTRIES,
+    }
+    const isDone = (): boolean =>
+      [bench.state.options, ...bench.state.nodes.flatMap(({ runsWith }) => runsWith ?? [])].every(
+        (each) => each.snapshotAfterEntries === options.snapshotAfterEntries,
+      )
     for (let tries = 0; tries < bench.state.nodes.length && !isDone(); tries++) {
       await bench.call('sandbox.setOptions', { clusterId: bench.clusterId, options }, isDone)
       await bench.until(() => !isUnderWay(bench.state.operation))
@@ -139,16 +189,26 @@ export class SideRun {
   private async setRules({ codes, isOff, limit }: StepOf<'rules'>): Promise<void> {
     for (const code of codes) {
       this.bench.changedRules.add(code)
-      await this.bench.call('health.setRule', { clusterId: this.bench.clusterId, code, resolveAfterMs: 0, ...(isOff && { enabled: false }), ...(limit !== undefined && { limit }) })
+      await this.bench.call('health.setRule', {
+        clusterId: this.bench.clusterId,
+        code,
+        resolveAfterMs: 0,
+        ...(isOff && { enabled: false }),
+        ...(limit !== undefined && { limit }),
+      })
     }
   }
 
   /** Returns the refusal, or null if the console took it. */
   private async offer({ flaw }: StepOf<'offer'>): Promise<Failure | null> {
     const { client, clusterId } = this.bench
-    const answer = flaw === 'port'
-      ? await client.call('sandbox.create', { name: 'Port 0', nodes: 1, port: 0 })
-      : await client.call('sandbox.member', { clusterId, change: flaw === 'id' ? { kind: 'promote', nodeId: '' } : { kind: 'add', host: { name: '' } } })
+    const answer =
+      flaw === 'port'
+        ? await client.call('sandbox.create', { name: 'Port 0', nodes: 1, port: 0 })
+        : await client.call('sandbox.member', {
+            clusterId,
+            change: flaw === 'id' ? { kind: 'promote', nodeId: '' } : { kind: 'add', host: { name: '' } },
+          })
     return answer.ok ? null : answer.error
   }
 }

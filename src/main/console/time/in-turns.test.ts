@@ -7,10 +7,14 @@ afterEach(() => void vi.useRealTimers())
 /** Returns when each of 100 jobs began. A job of `Infinity` never ends. */
 async function beginnings(withinMs: number, jobMs: number): Promise<number[]> {
   const [startMs, began] = [Date.now(), [] as number[]]
-  inTurns(Array.from({ length: 100 }, (_, i) => i), withinMs, (job) => {
-    began[job] = Date.now() - startMs
-    return new Promise((resolve) => jobMs === Infinity || setTimeout(resolve, jobMs))
-  })
+  inTurns(
+    Array.from({ length: 100 }, (_, i) => i),
+    withinMs,
+    (job) => {
+      began[job] = Date.now() - startMs
+      return new Promise((resolve) => jobMs === Infinity || setTimeout(resolve, jobMs))
+    },
+  )
   await vi.advanceTimersByTimeAsync(withinMs)
   return began
 }

@@ -13,21 +13,49 @@ import type { Handlers } from '../../../wire/handlers'
 
 export interface TransactionsOptions {
   readonly sandbox: { state(clusterId: string): Result<SandboxState, 'not-found' | 'not-a-sandbox'> }
-  readonly hosts: { network(config: string | null): { dial(host: string, to: { host: string; port: number }): Promise<Duplex | null> } }
+  readonly hosts: {
+    network(config: string | null): { dial(host: string, to: { host: string; port: number }): Promise<Duplex | null> }
+  }
 }
 
-async function asClient<Done>({ sandbox, hosts }: TransactionsOptions, clusterId: string, work: (client: OperationClient, deadlineMs: number) => Promise<Done>) {
+async function asClient<Done>(
+  { sandbox, hosts }: TransactionsOptions,
+  clusterId: string,
+  work: (client: OperationClient, deadlineMs: number) => Promise<Done>,
+) {
   const state = sandbox.state(clusterId)
   if (!state.ok) return state
   const { phase, nodes, protocol, shards, credentialsFile, clientKeyFile, sshConfig = null } = state.value
-  if (PROTOCOLS[protocol].leaderless === true) return fail('needs-agreement', 'A transaction needs agreement, which these members do not seek.', 'Create a cluster that agrees, for example with Raft.')
-  if (phase === 'stopped' || phase === 'stopping') return fail('not-running', `The cluster is ${phase}.`, 'Start it first.')
+  if (PROTOCOLS[protocol].leaderless === true)
+    return fail(
+      'needs-agreement',
+      'A transaction needs agreement, which these members do not seek.',
+      'Create a cluster that agrees, for example with Raft.',
+    )
+  if (phase === 'stopped' || phase === 'stopping')
+    return fail('not-running', `The cluster is ${phase}.`, 'Start it first.')
   const credentials = readCredentials(credentialsFile)
-  if (!credentials.ok) return fail('not-running', credentials.error.message, 'Stop the cluster and start it again: missing keys are made then.')
+  if (!credentials.ok)
+    return fail(
+      'not-running',
+      credentials.error.message,
+      'Stop the cluster and start it again: missing keys are made then.',
+    )
   const key = clientKeyFile === undefined ? null : readPrivateKey(clientKeyFile)
   if (key?.ok === false) return fail('not-running', key.error.message, 'Put the key file of the clients back.')
-  const members = nodes.map(({ nodeId, host, address, port }) => ({ nodeId, host: address, port, ...(host !== undefined && { tunnel: () => hosts.network(sshConfig).dial(host, { host: address, port }) }) }))
-  const client = connectCluster({ credentials: credentials.value, protocol, members, isSharded: shards !== undefined, ...(key && { signCommand: commandSigner(key.value) }) })
+  const members = nodes.map(({ nodeId, host, address, port }) => ({
+    nodeId,
+    host: address,
+    port,
+    ...(host !== undefined && { tunnel: () => hosts.network(sshConfig).dial(host, { host: address, port }) }),
+  }))
+  const client = connectCluster({
+    credentials: credentials.value,
+    protocol,
+    members,
+    isSharded: shards !== undefined,
+    ...(key && { signCommand: commandSigner(key.value) }),
+  })
   return work(client, client.nowMs() + TRANSACTION_CALLS.waitMs).finally(async () => {
     await client.shards?.settle()
     client.close()
@@ -35,31 +63,51 @@ async function asClient<Done>({ sandbox, hosts }: TransactionsOptions, clusterId
 }
 
 const noEffect = ({ code, message }: { readonly code: string; readonly message: string }) =>
-  fail(code === 'no-leader' ? 'no-leader' : 'group-refused', `Nothing was changed: ${message}`, 'Look at the groups, then try again.')
+  fail(
+    code === 'no-leader' ? 'no-leader' : 'group-refused',
+    `Nothing was changed: ${message}`,
+    'Look at the groups, then try again.',
+  )
 
 function resultOf({ read }: Transaction, outcome: Exclude<TransactionOutcome, { kind: 'failed' }>): TransactionResult {
   const nothing = { id: null, key: null, read: [], groups: [] }
   if (outcome.kind === 'unmet') return { ...nothing, outcome: outcome.why, key: outcome.key }
   if (outcome.kind !== 'committed') return { ...nothing, outcome: outcome.kind, id: outcome.id }
-  const shown = (value: Uint8Array | null | undefined): string | null => (value ? new TextDecoder().decode(value).slice(0, TRANSACTION_CALLS.valueCharactersMax) : null)
-  return { ...nothing, outcome: 'done', id: outcome.id, groups: outcome.groups, read: read.map((key, at) => ({ key, value: shown(outcome.values[at]) })) }
+  const shown = (value: Uint8Array | null | undefined): string | null =>
+    value ? new TextDecoder().decode(value).slice(0, TRANSACTION_CALLS.valueCharactersMax) : null
+  return {
+    ...nothing,
+    outcome: 'done',
+    id: outcome.id,
+    groups: outcome.groups,
+    read: read.map((key, at) => ({ key, value: shown(outcome.values[at]) })),
+  }
 }
 
 export const transactionHandlers = (options: TransactionsOptions): Handlers<typeof transactionsContract> => ({
   'transactions.run': async ({ clusterId, text }) => {
     const transaction = parseTransaction(text)
-    return !transaction.ok ? transaction : asClient(options, clusterId, async (client, deadlineMs) => {
-      const outcome = await transact(client, transaction.value, deadlineMs)
-      return outcome.kind === 'failed' ? noEffect(outcome) : ok(resultOf(transaction.value, outcome))
-    })
+    return !transaction.ok
+      ? transaction
+      : asClient(options, clusterId, async (client, deadlineMs) => {
+          const outcome = await transact(client, transaction.value, deadlineMs)
+          return outcome.kind === 'failed' ? noEffect(outcome) : ok(resultOf(transaction.value, outcome))
+        })
   },
   'transactions.saga': async ({ clusterId, text }) => {
     const saga = parseSaga(text)
-    return !saga.ok ? saga : asClient(options, clusterId, async ({ shards }, deadlineMs) => {
-      if (shards === undefined) return fail('protocol-unsupported', SAGA_NEEDS_SHARDS.message, SAGA_NEEDS_SHARDS.hint)
-      const outcome = await runSaga(shards, saga.value, deadlineMs)
-      if (outcome.kind === 'failed') return noEffect(outcome)
-      return ok({ outcome: outcome.kind, id: outcome.id, failed: outcome.kind === 'undone' ? { step: outcome.step, why: outcome.why, key: outcome.key } : null })
-    })
+    return !saga.ok
+      ? saga
+      : asClient(options, clusterId, async ({ shards }, deadlineMs) => {
+          if (shards === undefined)
+            return fail('protocol-unsupported', SAGA_NEEDS_SHARDS.message, SAGA_NEEDS_SHARDS.hint)
+          const outcome = await runSaga(shards, saga.value, deadlineMs)
+          if (outcome.kind === 'failed') return noEffect(outcome)
+          return ok({
+            outcome: outcome.kind,
+            id: outcome.id,
+            failed: outcome.kind === 'undone' ? { step: outcome.step, why: outcome.why, key: outcome.key } : null,
+          })
+        })
   },
 })

@@ -13,7 +13,14 @@ const IN_CHINESE = { ...CHINESE.sentences, ...sentencesOfRules(RULES, 'zh-CN') }
 export const inWords = (sentence: Sentence): string => say(sentence, IN_ENGLISH)
 
 /** Returns the text of a notification in the user's language. `locale` is that of the system. */
-export function notificationText(sentences: readonly Sentence[], language: Settings['language'], locale = 'en'): string {
+export function notificationText(
+  sentences: readonly Sentence[],
+  language: Settings['language'],
+  locale = 'en',
+): string {
   const isChinese = /^zh\b/i.test(language === 'system' ? locale : language)
-  return sentences.map((each) => (isChinese ? say(each, IN_CHINESE, CHINESE.units) : inWords(each))).join(' ').replaceAll('。 ', '。')
+  return sentences
+    .map((each) => (isChinese ? say(each, IN_CHINESE, CHINESE.units) : inWords(each)))
+    .join(' ')
+    .replaceAll('。 ', '。')
 }

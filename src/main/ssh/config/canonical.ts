@@ -12,10 +12,15 @@ export function plainAddress(host: string): string {
   return host.includes('%') ? host : lowerCase(host)
 }
 
-/** Applies CanonicalizeHostname, which asks the system for the name in other domains. CNAMEs are not followed, as Node does not tell them. */
+/**
+ * Applies CanonicalizeHostname, which asks the system for the name in other domains. CNAMEs are not followed, as Node
+ * does not tell them.
+ */
 export async function canonicalName(host: string, options: Options): Promise<string> {
   const isDirect = textOf(options, 'proxycommand') === null && textOf(options, 'proxyjump') === null
-  const isWanted = isOn(options, 'canonicalizehostname') ? isDirect : textOf(options, 'canonicalizehostname') === 'always'
+  const isWanted = isOn(options, 'canonicalizehostname')
+    ? isDirect
+    : textOf(options, 'canonicalizehostname') === 'always'
   if (isIP(host) || !isWanted) return host
   const hasFewDots = host.split('.').length - 1 <= Number(textOf(options, 'canonicalizemaxdots') ?? 1)
   const domains = hasFewDots ? (options.get('canonicaldomains') ?? []).filter((domain) => !isNone(domain)) : []

@@ -6,7 +6,10 @@ import type { Mention, Reading } from './reader'
 
 /** Returns what runs when the host's settings are looked up. */
 export function resolvingCommands({ mentions }: Reading): readonly Command[] {
-  return asCommands('Match exec', mentions.filter(({ line, applies }) => line.keyword === 'match' && applies !== NO))
+  return asCommands(
+    'Match exec',
+    mentions.filter(({ line, applies }) => line.keyword === 'match' && applies !== NO),
+  )
 }
 
 /** Returns what runs when the host is connected to. Lines that apply only if a `Match exec` succeeds are among it. */
@@ -21,7 +24,10 @@ export function connectingCommands(reading: Reading): readonly Command[] {
 
 /** Returns the lines of an option that may win: the first that surely applies, and those in front of it. */
 function contenders({ mentions, isGuess }: Reading, keyword: string, rival?: string): readonly Mention[] {
-  const lines = mentions.filter(({ line, text, applies }) => applies !== NO && (line.keyword === keyword || (line.keyword === rival && !isNone(text))))
+  const lines = mentions.filter(
+    ({ line, text, applies }) =>
+      applies !== NO && (line.keyword === keyword || (line.keyword === rival && !isNone(text))),
+  )
   const winner = lines.findIndex(({ applies }) => applies === YES)
   const able = isGuess || winner < 0 ? lines : lines.slice(0, winner + 1)
   return able.filter(({ line, text }) => line.keyword === keyword && !isNone(text))

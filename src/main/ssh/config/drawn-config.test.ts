@@ -18,13 +18,24 @@ const hasSsh = spawnSync('ssh', ['-V']).status === 0
 const home = mkdtempSync(path.join(tmpdir(), 'quorate-ssh-config-'))
 mkdirSync(path.join(home, '.ssh', 'conf.d'), { recursive: true })
 afterAll(() => rmSync(home, { recursive: true, force: true }))
-const me: Here = { ...here(), environment: { PATH: process.env['PATH'], HOME: home, SSH_AUTH_SOCK: '/run/agent', WORK_AGENT: '/run/work', KEYS: '/keys' } }
+const me: Here = {
+  ...here(),
+  environment: {
+    PATH: process.env['PATH'],
+    HOME: home,
+    SSH_AUTH_SOCK: '/run/agent',
+    WORK_AGENT: '/run/work',
+    KEYS: '/keys',
+  },
+}
 
 type Draw = (random: Random) => string
-const oneOf = <Value>(random: Random, values: readonly Value[]): Value => values[random.integer(0, values.length)] as Value
+const oneOf = <Value>(random: Random, values: readonly Value[]): Value =>
+  values[random.integer(0, values.length)] as Value
 const chance = (random: Random, share: number): boolean => random.next() < share
 
-const several = (random: Random, most: number, draw: () => string): string => Array.from({ length: random.integer(1, most + 1) }, draw).join(' ')
+const several = (random: Random, most: number, draw: () => string): string =>
+  Array.from({ length: random.integer(1, most + 1) }, draw).join(' ')
 
 const NAMES = ['db1', 'db2', 'web.corp', 'DB1', '10.0.0.5', 'fe80::0001', 'büro', 'a_b-c']
 const PATTERNS = [...NAMES, '*', 'db*', 'db?', '*.corp', '?*1', '!db2', '!*.corp', '"db1"', '10.*', '**b1', 'x']
@@ -39,7 +50,8 @@ const criterion: Draw = (random) => {
     (draw) => `${not}user ${oneOf(draw, [...USERS, 'a*,!admin'])}`,
     () => `${not}localuser ${me.user}`,
     // Each command leaves its number where the test finds it.
-    (draw) => `exec "echo ${draw.integer(0, 1_000_000)} >> $RAN; test ${oneOf(draw, ['%h = db1', '%n = db1', '%r = admin', '%p = 22', '%% = 1'])}"`,
+    (draw) =>
+      `exec "echo ${draw.integer(0, 1_000_000)} >> $RAN; test ${oneOf(draw, ['%h = db1', '%n = db1', '%r = admin', '%p = 22', '%% = 1'])}"`,
     () => 'final',
     () => `${not}canonical`,
   ])(random)
@@ -51,7 +63,18 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
   User: USERS,
   Port: ['22', '2222', '"443"'],
   HostKeyAlias: ['alias', 'Alias.Example', 'none'],
-  IdentityFile: ['~/.ssh/work', '"~/my keys/%r@%h"', '%d/.ssh/%n-%p', '${KEYS}/%u', 'none', "'/a b'", '/a\\ b', '/keys/%%-%L-%i-%k', '/keys/a#1', '/keys/%C'],
+  IdentityFile: [
+    '~/.ssh/work',
+    '"~/my keys/%r@%h"',
+    '%d/.ssh/%n-%p',
+    '${KEYS}/%u',
+    'none',
+    "'/a b'",
+    '/a\\ b',
+    '/keys/%%-%L-%i-%k',
+    '/keys/a#1',
+    '/keys/%C',
+  ],
   CertificateFile: ['~/.ssh/work-cert.pub', '/certificates/%h'],
   IdentitiesOnly: ['yes', 'no', 'TRUE', 'false'],
   IdentityAgent: ['none', 'SSH_AUTH_SOCK', '$WORK_AGENT', '${WORK_AGENT}.%r', '~/agent', '"/run/my agent"'],
@@ -59,13 +82,26 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
   GlobalKnownHostsFile: ['/etc/known', 'none', '/a "/b c"'],
   StrictHostKeyChecking: ['yes', 'no', 'ask', 'accept-new', 'off', 'true'],
   HashKnownHosts: ['yes', 'no'],
-  KexAlgorithms: ['curve25519-sha256', 'diffie-hellman-group14-sha256', '-curve25519*,ecdh*', '+diffie-hellman-group14-sha1'],
+  KexAlgorithms: [
+    'curve25519-sha256',
+    'diffie-hellman-group14-sha256',
+    '-curve25519*,ecdh*',
+    '+diffie-hellman-group14-sha1',
+  ],
   CanonicalizeHostname: ['yes', 'no', 'always'],
   PreferredAuthentications: ['publickey', 'gssapi-with-mic,publickey'],
   GSSAPIAuthentication: ['yes', 'no'],
   PermitLocalCommand: ['yes', 'no'],
 }
-const JUMPS = ['gate', 'me@gate:2222', 'far,near', 'me@far:22,10.0.0.1', 'ssh://me@gate:23', '[::1]:24', 'gate # a comment']
+const JUMPS = [
+  'gate',
+  'me@gate:2222',
+  'far,near',
+  'me@far:22,10.0.0.1',
+  'ssh://me@gate:23',
+  '[::1]:24',
+  'gate # a comment',
+]
 const COMMANDS = ['nc %h %p', 'connect "%r" --to \'%h:%p\' # %n', 'none']
 
 function option(random: Random, isJumping: boolean): string {
@@ -84,8 +120,11 @@ function drawFile(random: Random, name: string, isJumping: boolean, depth = 0): 
   const lines: string[] = []
   let included = ''
   const include = (): string => {
-    const files = [0, 1].slice(0, random.integer(1, 3)).map((index) => `${path.basename(name)}-${lines.length}-${index}`)
-    for (const file of files) included += drawFile(random, path.join(home, '.ssh', 'conf.d', file), isJumping, depth + 1)
+    const files = [0, 1]
+      .slice(0, random.integer(1, 3))
+      .map((index) => `${path.basename(name)}-${lines.length}-${index}`)
+    for (const file of files)
+      included += drawFile(random, path.join(home, '.ssh', 'conf.d', file), isJumping, depth + 1)
     const pattern = `conf.d/${path.basename(name)}-${lines.length}-`
     return `Include ${oneOf(random, ['', '~/.ssh/', `${home}/.ssh/`])}${pattern}${oneOf(random, ['*', '?', '[0-9]', '[!1]'])}${oneOf(random, ['', ' missing/*'])}`
   }
@@ -93,7 +132,8 @@ function drawFile(random: Random, name: string, isJumping: boolean, depth = 0): 
     const indent = oneOf(random, ['', '  ', '\t'])
     if (depth < 2 && chance(random, depth === 0 ? 0.08 : 0.04)) lines.push(indent + include())
     else if (chance(random, 0.25)) lines.push(`Host ${several(random, 4, () => oneOf(random, PATTERNS))}`)
-    else if (chance(random, 0.2)) lines.push(chance(random, 0.2) ? 'Match all' : `Match ${several(random, 3, () => criterion(random))}`)
+    else if (chance(random, 0.2))
+      lines.push(chance(random, 0.2) ? 'Match all' : `Match ${several(random, 3, () => criterion(random))}`)
     else lines.push(oneOf(random, ['', '# a comment\n', '\n']) + indent + option(random, isJumping))
   }
   // The default of this option depends on how `ssh` was built.
@@ -104,14 +144,18 @@ function drawFile(random: Random, name: string, isJumping: boolean, depth = 0): 
 }
 
 /** Versions differ in the default keys: OpenSSH 10 has no DSA any more. */
-const withoutOldKeys = (files: readonly string[]): readonly string[] => files.filter((file) => !/\/id_(xmss|dsa|mldsa44_ed25519)$/.test(file))
+const withoutOldKeys = (files: readonly string[]): readonly string[] =>
+  files.filter((file) => !/\/id_(xmss|dsa|mldsa44_ed25519)$/.test(file))
 
 async function compare(seed: number): Promise<void> {
   const random = seededRandom(seed)
   const configFile = path.join(home, `config-${seed}`)
   const text = drawFile(random, configFile, chance(random, 0.5))
   const asked = oneOf(random, NAMES)
-  const name = asked.includes(':') || chance(random, 0.7) ? asked : `${oneOf(random, ['', 'admin@'])}${asked}${oneOf(random, ['', ':2200'])}`
+  const name =
+    asked.includes(':') || chance(random, 0.7)
+      ? asked
+      : `${oneOf(random, ['', 'admin@'])}${asked}${oneOf(random, ['', ':2200'])}`
   const story = `CONFIG_SEED=${seed} CONFIG_CASES=1, host ${name}\n${text}`
 
   const ran = path.join(home, `ran-${seed}`)
@@ -121,18 +165,27 @@ async function compare(seed: number): Promise<void> {
     return seed % 2 === 0
   }
   const options = { configFile, mayRun, here: { ...me, environment: { ...me.environment, RAN: ran } } }
-  const [theirs, ours] = await Promise.all([resolveHost(name, options), resolveHost(name, { ...options, program: null })])
+  const [theirs, ours] = await Promise.all([
+    resolveHost(name, options),
+    resolveHost(name, { ...options, program: null }),
+  ])
   if (!theirs.ok || !ours.ok) return expect(ours, story).toEqual(theirs)
-  for (const settings of [theirs, ours]) Object.assign(settings.value, { identityFiles: withoutOldKeys(settings.value.identityFiles) })
+  for (const settings of [theirs, ours])
+    Object.assign(settings.value, { identityFiles: withoutOldKeys(settings.value.identityFiles) })
   expect(ours.value, story).toEqual(theirs.value)
 
   const numbers = existsSync(ran) ? readFileSync(ran, 'utf8').trim().split('\n') : []
-  const unasked = seed % 2 === 0 ? numbers.filter((number) => !shown.some((command) => command.startsWith(`echo ${number} `))) : numbers
+  const unasked =
+    seed % 2 === 0
+      ? numbers.filter((number) => !shown.some((command) => command.startsWith(`echo ${number} `)))
+      : numbers
   expect(unasked, `commands that ran unasked, ${story}`).toEqual([])
 }
 
 test.skipIf(!hasSsh)(`${CASES} drawn configurations mean the same to us and to ssh -G`, async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + CASES; seed += AT_ONCE) {
-    await Promise.all(Array.from({ length: Math.min(AT_ONCE, FIRST_SEED + CASES - seed) }, (_, index) => compare(seed + index)))
+    await Promise.all(
+      Array.from({ length: Math.min(AT_ONCE, FIRST_SEED + CASES - seed) }, (_, index) => compare(seed + index)),
+    )
   }
 })

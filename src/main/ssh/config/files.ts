@@ -1,4 +1,7 @@
-/** The files of one ssh_config, each read once. What is wrong with them is remembered instead of thrown, so that the rest can still be read. */
+/**
+ * The files of one ssh_config, each read once. What is wrong with them is remembered instead of thrown, so that the
+ * rest can still be read.
+ */
 import { readdir, readFile, stat } from 'node:fs/promises'
 import path from 'node:path'
 import { parseLines, type Line } from './lines'
@@ -6,7 +9,10 @@ import { matchesFile } from './patterns'
 
 /** Real files have a few kilobytes. */
 const FILE_BYTES_MAX = 1024 * 1024
-/** How many files one configuration may include in all. Two files that include each other twice would be read 65,536 times otherwise. */
+/**
+ * How many files one configuration may include in all. Two files that include each other twice would be read 65,536
+ * times otherwise.
+ */
 const FILES_MAX = 1_000
 /** How deep files may include each other. OpenSSH stops at the same depth. */
 const INCLUDE_DEPTH_MAX = 16
@@ -15,8 +21,9 @@ const OTHERS_WRITE = 0o002
 
 export interface ConfigFiles {
   /**
-   * Returns the lines of a file; none if there is a problem with it. `chain` has the files that include it, from the outermost on. A file that the
-   * user named has to exist and may belong to anybody; `~/.ssh/config` may be missing, but nobody else may write to it.
+   * Returns the lines of a file; none if there is a problem with it. `chain` has the files that include it, from the
+   * outermost on. A file that the user named has to exist and may belong to anybody; `~/.ssh/config` may be missing,
+   * but nobody else may write to it.
    */
   lines(file: string, chain: readonly string[], isNamed: boolean): Promise<readonly Line[]>
   /** What is wrong, in the order in which it was found, as whole sentences. */
@@ -47,8 +54,10 @@ export function configFiles(uid: number): ConfigFiles {
     if (found === null) return null
     // OpenSSH reads a folder as an empty file, and so is /dev/null.
     if (found.isDirectory() || file === '/dev/null') return []
-    if (!found.isFile() || found.size > FILE_BYTES_MAX) return refuse(`${file} is no regular file of at most ${FILE_BYTES_MAX / 1024} KiB.`)
-    if (isOwn && ((found.uid !== 0 && found.uid !== uid) || (found.mode & OTHERS_WRITE) !== 0)) return refuse(`Other users can write to ${file}.`)
+    if (!found.isFile() || found.size > FILE_BYTES_MAX)
+      return refuse(`${file} is no regular file of at most ${FILE_BYTES_MAX / 1024} KiB.`)
+    if (isOwn && ((found.uid !== 0 && found.uid !== uid) || (found.mode & OTHERS_WRITE) !== 0))
+      return refuse(`Other users can write to ${file}.`)
     const text = await readFile(file, 'utf8').catch(() => null)
     if (text === null) return null
     const { lines, problem } = parsed(text, file)
@@ -58,8 +67,10 @@ export function configFiles(uid: number): ConfigFiles {
   return {
     lines: async (file, chain, isNamed) => {
       if (chain.includes(file)) return refuse(`${file} includes itself.`)
-      if (chain.length > INCLUDE_DEPTH_MAX) return refuse(`${file} is included through more than ${INCLUDE_DEPTH_MAX} files.`)
-      if (!known.has(file) && known.size === FILES_MAX) return refuse(`The configuration has more than ${FILES_MAX} files.`)
+      if (chain.length > INCLUDE_DEPTH_MAX)
+        return refuse(`${file} is included through more than ${INCLUDE_DEPTH_MAX} files.`)
+      if (!known.has(file) && known.size === FILES_MAX)
+        return refuse(`The configuration has more than ${FILES_MAX} files.`)
       const isIncluded = chain.length > 0
       const lines = known.get(file) ?? read(file, isIncluded || !isNamed)
       known.set(file, lines)
@@ -74,14 +85,26 @@ export async function filesLike(pattern: string): Promise<readonly string[]> {
   let found = [path.parse(pattern).root]
   for (const part of pattern.split('/').filter((name) => name !== '')) {
     const isPattern = /[*?[]/.test(part)
-    const next = await Promise.all(found.map(async (folder) => (isPattern ? entriesLike(folder, part) : [path.join(folder, part)])))
+    const next = await Promise.all(
+      found.map(async (folder) => (isPattern ? entriesLike(folder, part) : [path.join(folder, part)])),
+    )
     found = next.flat().slice(0, FILES_MAX)
   }
-  const exists = await Promise.all(found.map((file) => stat(file).then(() => true, () => false)))
+  const exists = await Promise.all(
+    found.map((file) =>
+      stat(file).then(
+        () => true,
+        () => false,
+      ),
+    ),
+  )
   return found.filter((_, index) => exists[index])
 }
 
 async function entriesLike(folder: string, pattern: string): Promise<readonly string[]> {
   const names = await readdir(folder).catch(() => [])
-  return names.filter((name) => matchesFile(name, pattern)).sort().map((name) => path.join(folder, name))
+  return names
+    .filter((name) => matchesFile(name, pattern))
+    .sort()
+    .map((name) => path.join(folder, name))
 }

@@ -14,7 +14,11 @@ const STRICT: Readonly<Record<string, HostSettings['strictHostKeyChecking']>> = 
 }
 
 /** `options` has every default too; the reading has only what the files say. */
-export async function hostSettings(name: string, options: Options, { asked: { host: asked }, here, options: written }: Reading): Promise<HostSettings> {
+export async function hostSettings(
+  name: string,
+  options: Options,
+  { asked: { host: asked }, here, options: written }: Reading,
+): Promise<HostSettings> {
   const tokens = tokensOf(asked, options, here)
   const filesOf = (option: string): readonly string[] => (options.get(option) ?? []).filter((file) => !isNone(file))
   const full = (path: string): string => expandPath(path, tokens, here)
@@ -45,7 +49,10 @@ export async function hostSettings(name: string, options: Options, { asked: { ho
 /** Where OpenSSH for Windows has its agent. No variable names it. */
 const WINDOWS_AGENT = String.raw`\\.\pipe\openssh-ssh-agent`
 
-/** IdentityAgent is a path, `none`, or the name of a variable with the path: SSH_AUTH_SOCK or, with a dollar in front, any other. */
+/**
+ * IdentityAgent is a path, `none`, or the name of a variable with the path: SSH_AUTH_SOCK or, with a dollar in front,
+ * any other.
+ */
 function agentOf(options: Options, { environment }: Here): string | null {
   const named = options.get('identityagent')?.[0] ?? 'SSH_AUTH_SOCK'
   if (named === 'none') return null

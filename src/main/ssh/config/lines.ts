@@ -14,23 +14,30 @@ export interface Line {
 
 const LINE = /^[ \t\r]*"?([^\s"=]+)"?[ \t\r]*=?[ \t\r]*(.*)$/s
 
-/** Returns the lines that say something. OpenSSH refuses a whole file for one bad line, so the first of them is told. */
-export function parseLines(text: string, file: string): { readonly lines: readonly Line[]; readonly problem: string | null } {
+/**
+ * Returns the lines that say something. OpenSSH refuses a whole file for one bad line, so the first of them is told.
+ */
+export function parseLines(
+  text: string,
+  file: string,
+): { readonly lines: readonly Line[]; readonly problem: string | null } {
   const lines: Line[] = []
   let problem: string | null = null
   for (const [index, raw] of text.split('\n').entries()) {
     const [, keyword = '#', rest = ''] = LINE.exec(raw.trimEnd()) ?? []
     if (keyword.startsWith('#')) continue
     const words = splitWords(rest)
-    if (words !== null && rest !== '') lines.push({ file, number: index + 1, keyword: keyword.toLowerCase(), text: rest, words })
-    else problem ??= `${file}, line ${index + 1}: ${words === null ? 'a quote is not closed' : `${keyword} has no value`}.`
+    if (words !== null && rest !== '')
+      lines.push({ file, number: index + 1, keyword: keyword.toLowerCase(), text: rest, words })
+    else
+      problem ??= `${file}, line ${index + 1}: ${words === null ? 'a quote is not closed' : `${keyword} has no value`}.`
   }
   return { lines, problem }
 }
 
 /**
- * Splits a text into words. Quotes hold spaces; a backslash saves a quote, a backslash or a space; `#` in place of a word begins a comment. Returns null
- * if a quote is not closed.
+ * Splits a text into words. Quotes hold spaces; a backslash saves a quote, a backslash or a space; `#` in place of a
+ * word begins a comment. Returns null if a quote is not closed.
  */
 function splitWords(text: string): readonly string[] | null {
   const words: string[] = []

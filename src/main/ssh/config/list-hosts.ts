@@ -6,8 +6,14 @@ import { matchesList } from './patterns'
 import { includedFiles, sourcesOf, type Source } from './reader'
 import { unreadable, type ConfigOptions } from './resolve'
 
-/** Returns the hosts that the configuration names, in the order of its files: each once, and no patterns. Runs nothing and resolves nothing. */
-export async function listHosts({ configFile, here = thisMachine() }: ConfigOptions): Promise<Result<readonly string[], 'config-unreadable'>> {
+/**
+ * Returns the hosts that the configuration names, in the order of its files: each once, and no patterns. Runs nothing
+ * and resolves nothing.
+ */
+export async function listHosts({
+  configFile,
+  here = thisMachine(),
+}: ConfigOptions): Promise<Result<readonly string[], 'config-unreadable'>> {
   const files = configFiles(here.uid)
   const names: string[] = []
   for (const source of sourcesOf(configFile, here)) names.push(...(await namesIn(files, source, here, source.file, [])))
@@ -15,7 +21,13 @@ export async function listHosts({ configFile, here = thisMachine() }: ConfigOpti
   return problem === undefined ? ok([...new Set(names)]) : unreadable(problem)
 }
 
-async function namesIn(files: ConfigFiles, source: Source, here: Here, file: string, chain: readonly string[]): Promise<readonly string[]> {
+async function namesIn(
+  files: ConfigFiles,
+  source: Source,
+  here: Here,
+  file: string,
+  chain: readonly string[],
+): Promise<readonly string[]> {
   const names: string[] = []
   let patterns: readonly string[] = ['*']
   for (const { keyword, words } of await files.lines(file, chain, source.isNamed)) {
@@ -27,7 +39,11 @@ async function namesIn(files: ConfigFiles, source: Source, here: Here, file: str
     if (keyword !== 'include') continue
     // A file that is included below a Host line is read for hosts of that line only.
     for (const included of await includedFiles(words, source, here)) {
-      names.push(...(await namesIn(files, source, here, included, [...chain, file])).filter((name) => matchesList(name, patterns)))
+      names.push(
+        ...(await namesIn(files, source, here, included, [...chain, file])).filter((name) =>
+          matchesList(name, patterns),
+        ),
+      )
     }
   }
   return names

@@ -2,7 +2,10 @@
 import { matchesList } from './patterns'
 import { lowerCase } from './tokens'
 
-/** Whether lines below a `Host` or `Match` apply. `MAYBE`: that depends on a command that was not run. Such lines are not used, but their commands are told. */
+/**
+ * Whether lines below a `Host` or `Match` apply. `MAYBE`: that depends on a command that was not run. Such lines are
+ * not used, but their commands are told.
+ */
 export const [NO, MAYBE, YES] = [0, 1, 2] as const
 export type Applies = typeof NO | typeof MAYBE | typeof YES
 
@@ -20,7 +23,10 @@ export interface Facts {
   readonly isGuess: boolean
 }
 
-/** Runs the command of `exec` and returns whether it succeeded; null if it was not run. Like OpenSSH, it runs only if all conditions before it hold. */
+/**
+ * Runs the command of `exec` and returns whether it succeeded; null if it was not run. Like OpenSSH, it runs only if
+ * all conditions before it hold.
+ */
 export type Exec = (command: string, before: Applies) => Promise<boolean | null>
 
 const WITHOUT_VALUE = new Set(['all', 'canonical', 'final'])
@@ -36,7 +42,9 @@ export async function judgeMatch(words: readonly string[], facts: Facts, exec: E
 }
 
 /** A value may follow after `=`; versions before 10 allow spaces around that. */
-function conditionsOf(words: readonly string[]): readonly { readonly name: string; readonly isInverse: boolean; readonly value: string }[] {
+function conditionsOf(
+  words: readonly string[],
+): readonly { readonly name: string; readonly isInverse: boolean; readonly value: string }[] {
   const conditions = []
   for (let at = 0; at < words.length; at += 1) {
     const [, inverse, name = '', value] = /^(!?)([^=]*)(?:=(.*))?$/s.exec(words[at] ?? '') ?? []

@@ -17,7 +17,30 @@ test.each([
 
 test.each([
   ...['', '@db1', 'admin@', 'db1:', 'db1:0', 'db1:65536', 'db1:ssh', '[::1', '[]', 'a'.repeat(2000)],
-  ...['-oProxyCommand=id', 'me@-x', '-x@db1', 'db1;id', 'db1 id', 'db1\nid', 'db1\0', '$(id)', '`id`', 'a|b', 'a&b', 'a<b', 'a>b', 'a\\b', "a'b", 'a"b', 'a,b', '{a}', '*', '~', '#a', '!a'],
+  ...[
+    '-oProxyCommand=id',
+    'me@-x',
+    '-x@db1',
+    'db1;id',
+    'db1 id',
+    'db1\nid',
+    'db1\0',
+    '$(id)',
+    '`id`',
+    'a|b',
+    'a&b',
+    'a<b',
+    'a>b',
+    'a\\b',
+    "a'b",
+    'a"b',
+    'a,b',
+    '{a}',
+    '*',
+    '~',
+    '#a',
+    '!a',
+  ],
   ...['$USER@db1', 'a;b@db1', 'db1\u2028', 'db1\u202e', '[-x]:22', 'ssh://-x'],
 ])('%j is refused', (text) => {
   expect(parseName(text)).toMatchObject({ ok: false, error: { code: 'bad-name' } })

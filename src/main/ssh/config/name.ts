@@ -14,9 +14,10 @@ export interface HostName {
 const NAME_CHARACTERS_MAX = 1024
 
 /**
- * What a shell or `ssh` could read as more than a name. OpenSSH refuses the same in host names on its command line (ssh_valid_hostname in readconf.c)
- * and allows the letters of every script. Wildcards are refused too, because a ProxyCommand may hold `%h` without quotes. The same rule holds for
- * users, where OpenSSH lets `$`, spaces and backslashes pass (ssh_valid_ruser): a user like `DOMAIN\admin` belongs in the configuration.
+ * What a shell or `ssh` could read as more than a name. OpenSSH refuses the same in host names on its command line
+ * (ssh_valid_hostname in readconf.c) and allows the letters of every script. Wildcards are refused too, because a
+ * ProxyCommand may hold `%h` without quotes. The same rule holds for users, where OpenSSH lets `$`, spaces and
+ * backslashes pass (ssh_valid_ruser): a user like `DOMAIN\admin` belongs in the configuration.
  */
 const MORE_THAN_A_NAME = /^-|[\s\p{C}'"`$\\;&<>|(){}[\],*?!#~]/u
 
@@ -31,10 +32,17 @@ export function parseName(text: string): Result<HostName, 'bad-name'> {
   const at = rest.lastIndexOf('@')
   const user = at < 0 ? null : rest.slice(0, at)
   const place = rest.slice(at + 1)
-  const [, host = '', digits] = isIPv6(place) ? [place, place] : (/^\[([^\]]+)\](?::(\d+))?$/.exec(place) ?? /^([^:]+)(?::(\d+))?$/.exec(place) ?? [])
+  const [, host = '', digits] = isIPv6(place)
+    ? [place, place]
+    : (/^\[([^\]]+)\](?::(\d+))?$/.exec(place) ?? /^([^:]+)(?::(\d+))?$/.exec(place) ?? [])
   const port = digits === undefined ? null : Number(digits)
-  const isGood = isPlainName(host) && (user === null || isPlainName(user)) && (port === null || (port >= 1 && port <= 65_535))
+  const isGood =
+    isPlainName(host) && (user === null || isPlainName(user)) && (port === null || (port >= 1 && port <= 65_535))
   if (isGood) return ok({ host, user, port })
   const shown = JSON.stringify(text.slice(0, 80))
-  return fail('bad-name', `${shown} is not the name of a host.`, 'Write [user@]host[:port] without quotes, spaces or other special characters.')
+  return fail(
+    'bad-name',
+    `${shown} is not the name of a host.`,
+    'Write [user@]host[:port] without quotes, spaces or other special characters.',
+  )
 }

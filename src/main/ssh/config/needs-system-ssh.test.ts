@@ -16,7 +16,12 @@ afterEach(() => rmSync(home, { recursive: true, force: true }))
 async function needs(config: string, environment: Here['environment'] = {}): Promise<string | null> {
   const configFile = path.join(home, 'config')
   writeFileSync(configFile, config)
-  const settings = await resolveHost('db1', { configFile, program: null, here: { ...here(), home, uid: -2, environment }, mayRun: async () => false })
+  const settings = await resolveHost('db1', {
+    configFile,
+    program: null,
+    here: { ...here(), home, uid: -2, environment },
+    mayRun: async () => false,
+  })
   return settings.ok ? settings.value.needsSystemSsh : settings.error.message
 }
 
@@ -52,8 +57,13 @@ test('a certificate counts once its file exists, also beside a key', async () =>
 
 test('a key on a security key is known by its type, whatever its name', async () => {
   const write = (type: string): void => {
-    const lines = Buffer.from(`openssh-key-v1\0\0\0\0\x04none${'\0'.repeat(20)}${type}`).toString('base64').replace(/.{70}/g, '$&\n')
-    writeFileSync(path.join(home, '.ssh', 'id_rsa'), `-----BEGIN OPENSSH PRIVATE KEY-----\n${lines}\n-----END OPENSSH PRIVATE KEY-----\n`)
+    const lines = Buffer.from(`openssh-key-v1\0\0\0\0\x04none${'\0'.repeat(20)}${type}`)
+      .toString('base64')
+      .replace(/.{70}/g, '$&\n')
+    writeFileSync(
+      path.join(home, '.ssh', 'id_rsa'),
+      `-----BEGIN OPENSSH PRIVATE KEY-----\n${lines}\n-----END OPENSSH PRIVATE KEY-----\n`,
+    )
   }
   write('ssh-ed25519')
   expect(await needs('')).toBeNull()

@@ -1,4 +1,7 @@
-/** Patterns of ssh_config: `*` stands for any characters, `?` for one, and `!` in front takes back what other patterns of the list match. */
+/**
+ * Patterns of ssh_config: `*` stands for any characters, `?` for one, and `!` in front takes back what other patterns
+ * of the list match.
+ */
 
 /** True if at least one pattern matches and none with `!` does. */
 export function matchesList(text: string, patterns: readonly string[]): boolean {
@@ -7,7 +10,10 @@ export function matchesList(text: string, patterns: readonly string[]): boolean 
   return patterns.some((pattern) => !pattern.startsWith('!') && isMatch(pattern))
 }
 
-/** Tells whether the name of a file matches a pattern of Include, which may also hold `[a-z]` and `[!a-z]`. Only a dot matches a dot in front. */
+/**
+ * Tells whether the name of a file matches a pattern of Include, which may also hold `[a-z]` and `[!a-z]`. Only a dot
+ * matches a dot in front.
+ */
 export function matchesFile(name: string, pattern: string): boolean {
   return name.startsWith('.') === pattern.startsWith('.') && matches(name, pattern.match(/\[!?[^\]]+\]|./gs) ?? [])
 }

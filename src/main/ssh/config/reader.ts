@@ -1,6 +1,7 @@
 /**
- * Reads ssh_config as OpenSSH does (readconf.c of 10.x): the first value of an option wins, and `Host`, `Match` and `Include` decide which lines
- * count. Where `ssh -G` exists, that is asked for the settings of a host, and this reader finds which commands it would run. Elsewhere this reader does both.
+ * Reads ssh_config as OpenSSH does (readconf.c of 10.x): the first value of an option wins, and `Host`, `Match` and
+ * `Include` decide which lines count. Where `ssh -G` exists, that is asked for the settings of a host, and this reader
+ * finds which commands it would run. Elsewhere this reader does both.
  */
 import { canonicalName, plainAddress } from './canonical'
 import { filesLike, type ConfigFiles } from './files'
@@ -24,7 +25,10 @@ export interface Reading {
   readonly asked: HostName
   readonly here: Here
   readonly files: ConfigFiles
-  /** Runs a command of `Match exec` and returns whether it succeeded. Null: nothing is run, and each command counts as failed. */
+  /**
+   * Runs a command of `Match exec` and returns whether it succeeded. Null: nothing is run, and each command counts as
+   * failed.
+   */
   readonly run: ((command: string) => Promise<boolean>) | null
   readonly options: Map<string, readonly string[]>
   /** Lines with commands, jump hosts and known hosts, in the order of the files. */
@@ -49,7 +53,10 @@ export interface Source {
 /** Returns where OpenSSH begins to read. Null: the user's file, then that of the system. */
 export function sourcesOf(configFile: string | null, { home }: Here): readonly Source[] {
   if (configFile !== null) return isNone(configFile) ? [] : [{ file: configFile, base: '~/.ssh', isNamed: true }]
-  return [{ file: `${home}/.ssh/config`, base: '~/.ssh', isNamed: false }, { file: '/etc/ssh/ssh_config', base: '/etc/ssh', isNamed: false }]
+  return [
+    { file: `${home}/.ssh/config`, base: '~/.ssh', isNamed: false },
+    { file: '/etc/ssh/ssh_config', base: '/etc/ssh', isNamed: false },
+  ]
 }
 
 /** Options of which every line adds one value. */
@@ -59,19 +66,40 @@ const COMMANDS = new Set(['proxycommand', 'knownhostscommand', 'localcommand', '
 const MENTIONED = new Set([...COMMANDS, 'proxyjump', 'userknownhostsfile', 'globalknownhostsfile'])
 /** Options that conditions, or the need to look at them again, depend on. */
 const DECIDES = new Set(['hostname', 'user', 'tag', 'canonicalizehostname', 'permitlocalcommand'])
-const OTHER_NAMES: Readonly<Record<string, string>> = { identityfile2: 'identityfile', smartcarddevice: 'pkcs11provider' }
+const OTHER_NAMES: Readonly<Record<string, string>> = {
+  identityfile2: 'identityfile',
+  smartcarddevice: 'pkcs11provider',
+}
 
-export async function readConfig(sources: readonly Source[], asked: HostName, here: Here, files: ConfigFiles, run: Reading['run']): Promise<Reading> {
+export async function readConfig(
+  sources: readonly Source[],
+  asked: HostName,
+  here: Here,
+  files: ConfigFiles,
+  run: Reading['run'],
+): Promise<Reading> {
   const options = new Map<string, readonly string[]>()
   if (asked.user !== null) options.set('user', [asked.user])
   if (asked.port !== null) options.set('port', [String(asked.port)])
-  const reading: Reading = { asked, here, files, run, options, mentions: [], address: asked.host, isFinal: false, wantsFinal: false, isGuess: false }
+  const reading: Reading = {
+    asked,
+    here,
+    files,
+    run,
+    options,
+    mentions: [],
+    address: asked.host,
+    isFinal: false,
+    wantsFinal: false,
+    isGuess: false,
+  }
   const readAll = async (into: Reading): Promise<void> => {
     for (const source of sources) await readFrom(into, source, source.file, [], YES)
   }
   await readAll(reading)
   reading.address = await canonicalName(plainAddress(hostName(reading)), options)
-  const needsFinal = reading.wantsFinal || isOn(options, 'canonicalizehostname') || textOf(options, 'canonicalizehostname') === 'always'
+  const needsFinal =
+    reading.wantsFinal || isOn(options, 'canonicalizehostname') || textOf(options, 'canonicalizehostname') === 'always'
   if (needsFinal || reading.isGuess) {
     // A second look that OpenSSH might take only after a command was run adds commands to the list, and no options.
     const again = needsFinal ? reading : { ...reading, options: new Map(options) }
@@ -87,7 +115,13 @@ function hostName({ options, address, isFinal }: Reading): string {
   return isFinal ? address : expand(options.get('hostname')?.[0] ?? '%h', { h: address })
 }
 
-async function readFrom(reading: Reading, source: Source, file: string, chain: readonly string[], outer: Applies): Promise<void> {
+async function readFrom(
+  reading: Reading,
+  source: Source,
+  file: string,
+  chain: readonly string[],
+  outer: Applies,
+): Promise<void> {
   let applies = outer
   for (const line of await reading.files.lines(file, chain, source.isNamed)) {
     if (line.keyword === 'host') applies = weaker(outer, judgeHost(reading, line))
@@ -95,16 +129,26 @@ async function readFrom(reading: Reading, source: Source, file: string, chain: r
     else if (line.keyword !== 'include') setOption(reading, line, applies)
     else {
       const words = line.words.map((word) => expand(word, tokensNow(reading), reading.here.environment))
-      for (const included of await includedFiles(words, source, reading.here)) await readFrom(reading, source, included, [...chain, file], applies)
+      for (const included of await includedFiles(words, source, reading.here))
+        await readFrom(reading, source, included, [...chain, file], applies)
     }
   }
 }
 
 const weaker = (one: Applies, other: Applies): Applies => (one < other ? one : other)
 
-/** Returns the files that the words of an Include name. The C library finds `~` by HOME, while `ssh` itself asks the list of users. */
-export async function includedFiles(words: readonly string[], { base }: Source, { environment, home }: Here): Promise<readonly string[]> {
-  const patterns = words.map((word) => expandHome(/^[/~]/.test(word) ? word : `${base}/${word}`, environment['HOME'] ?? home))
+/**
+ * Returns the files that the words of an Include name. The C library finds `~` by HOME, while `ssh` itself asks the
+ * list of users.
+ */
+export async function includedFiles(
+  words: readonly string[],
+  { base }: Source,
+  { environment, home }: Here,
+): Promise<readonly string[]> {
+  const patterns = words.map((word) =>
+    expandHome(/^[/~]/.test(word) ? word : `${base}/${word}`, environment['HOME'] ?? home),
+  )
   return (await Promise.all(patterns.map(filesLike))).flat()
 }
 
@@ -133,7 +177,11 @@ async function judgeLine(reading: Reading, line: Line): Promise<Applies> {
 
 function tokensNow(reading: Reading): Tokens {
   const address = hostName(reading)
-  return tokensOf(reading.asked.host, new Map([['hostkeyalias', [address]], ...reading.options, ['hostname', [address]]]), reading.here)
+  return tokensOf(
+    reading.asked.host,
+    new Map([['hostkeyalias', [address]], ...reading.options, ['hostname', [address]]]),
+    reading.here,
+  )
 }
 
 function setOption(reading: Reading, line: Line, applies: Applies): void {

@@ -24,37 +24,57 @@ test('a name that a shell could read reaches no process', async () => {
   const program = write('program', `#!/bin/sh\ntouch ${home}/started\n`)
   chmodSync(program, 0o700)
   for (const name of ['db1;id', '$(id)', 'db1\nid', '-oProxyCommand=id', 'a`id`@db1']) {
-    expect(await resolveHost(name, { configFile: '/dev/null', here: me, program, mayRun: never })).toMatchObject({ ok: false, error: { code: 'bad-name' } })
+    expect(await resolveHost(name, { configFile: '/dev/null', here: me, program, mayRun: never })).toMatchObject({
+      ok: false,
+      error: { code: 'bad-name' },
+    })
   }
   expect(existsSync(path.join(home, 'started'))).toBe(false)
   await resolveHost('db1', { configFile: '/dev/null', here: me, program, mayRun: never })
   expect(existsSync(path.join(home, 'started'))).toBe(true)
 })
 
-test.skipIf(!hasSsh).each(['ssh', null])('Match exec runs only after the user agreed, then its lines count (program: %s)', async (program) => {
-  const canary = path.join(home, `canary-${program}`)
-  const configFile = write('exec', `Match originalhost db1 exec "touch ${canary}"\n  HostName inside.example\nHost *\n  HostName %h.example\n`)
-  const asked: (readonly HostCommand[])[] = []
-  const resolve = (name: string, answer: boolean): ReturnType<typeof resolveHost> =>
-    resolveHost(name, { configFile, here: me, program, mayRun: async (commands) => asked.push(commands) > 0 && answer })
+test.skipIf(!hasSsh).each(['ssh', null])(
+  'Match exec runs only after the user agreed, then its lines count (program: %s)',
+  async (program) => {
+    const canary = path.join(home, `canary-${program}`)
+    const configFile = write(
+      'exec',
+      `Match originalhost db1 exec "touch ${canary}"\n  HostName inside.example\nHost *\n  HostName %h.example\n`,
+    )
+    const asked: (readonly HostCommand[])[] = []
+    const resolve = (name: string, answer: boolean): ReturnType<typeof resolveHost> =>
+      resolveHost(name, {
+        configFile,
+        here: me,
+        program,
+        mayRun: async (commands) => asked.push(commands) > 0 && answer,
+      })
 
-  expect(await resolve('db2', true)).toMatchObject({ ok: true, value: { address: 'db2.example' } })
-  expect(asked).toEqual([])
-  expect(await resolve('db1', false)).toMatchObject({ ok: true, value: { address: 'db1.example' } })
-  expect(existsSync(canary)).toBe(false)
-  expect(await resolve('db1', true)).toMatchObject({ ok: true, value: { address: 'inside.example' } })
-  expect(existsSync(canary)).toBe(true)
-  const command = { option: 'Match exec', text: `touch ${canary}`, file: configFile, line: 1 }
-  expect(asked).toEqual([[command], [command]])
-})
+    expect(await resolve('db2', true)).toMatchObject({ ok: true, value: { address: 'db2.example' } })
+    expect(asked).toEqual([])
+    expect(await resolve('db1', false)).toMatchObject({ ok: true, value: { address: 'db1.example' } })
+    expect(existsSync(canary)).toBe(false)
+    expect(await resolve('db1', true)).toMatchObject({ ok: true, value: { address: 'inside.example' } })
+    expect(existsSync(canary)).toBe(true)
+    const command = { option: 'Match exec', text: `touch ${canary}`, file: configFile, line: 1 }
+    expect(asked).toEqual([[command], [command]])
+  },
+)
 
 test.skipIf(!hasSsh)('a Match exec that our own reader cannot see does not run either', async () => {
   const canary = path.join(home, 'hidden')
   write('hidden.conf', `Match exec "touch ${canary}"\n`)
   // OpenSSH reads files of any size.
   write('large.conf', `${'# a comment\n'.repeat(100_000)}Include ${home}/hidden.conf\n`)
-  const configFile = write('large', `Match exec "true"\nMatch all\nInclude ${home}/large.conf\nHostName found.example\n`)
-  expect(await resolveHost('db1', { configFile, here: me, mayRun: async () => true })).toMatchObject({ ok: true, value: { address: 'found.example' } })
+  const configFile = write(
+    'large',
+    `Match exec "true"\nMatch all\nInclude ${home}/large.conf\nHostName found.example\n`,
+  )
+  expect(await resolveHost('db1', { configFile, here: me, mayRun: async () => true })).toMatchObject({
+    ok: true,
+    value: { address: 'found.example' },
+  })
   expect(existsSync(canary)).toBe(false)
 })
 
@@ -63,25 +83,44 @@ test.skipIf(!hasSsh)('a program that Match exec leaves in the background holds n
   execFileSync('mkfifo', [pipe])
   // It ends once somebody writes to the pipe.
   const configFile = write('background', `Match exec "cat ${pipe} &"\n  HostName found.example\n`)
-  expect(await resolveHost('db1', { configFile, here: me, mayRun: async () => true })).toMatchObject({ ok: true, value: { address: 'found.example' } })
+  expect(await resolveHost('db1', { configFile, here: me, mayRun: async () => true })).toMatchObject({
+    ok: true,
+    value: { address: 'found.example' },
+  })
   writeFileSync(pipe, '')
 })
 
 test('a missing ssh is replaced by our own reader', async () => {
   const configFile = write('simple', 'Host db1\n  HostName 10.0.0.5\n  ProxyJump me@gate:2222,[::1]\n')
   const settings = await resolveHost('db1', { configFile, here: me, program: path.join(home, 'no-ssh'), mayRun: never })
-  expect(settings).toMatchObject({ ok: true, value: { name: 'db1', address: '10.0.0.5', port: 22, via: ['me@gate:2222', '[::1]'], proxyCommand: null } })
+  expect(settings).toMatchObject({
+    ok: true,
+    value: { name: 'db1', address: '10.0.0.5', port: 22, via: ['me@gate:2222', '[::1]'], proxyCommand: null },
+  })
 })
 
 /** `ssh -G` leaves keys and commands as they are written; only a connection shows what it makes of them. */
 test.skipIf(!hasSsh)('keys, certificates and proxy commands are expanded as a connection expands them', async () => {
-  const configFile = write('expanded', [
-    ...['HostName %h.example', 'User me', 'Port 2200', 'HostKeyAlias Alias'],
-    ...['IdentityFile "~/my keys/%r@%h"', 'IdentityFile ${KEYS}/%n-%p-%%-%k', 'IdentityFile none', 'IdentityFile ~/.ssh/%C', 'CertificateFile %d/%u-%i-%L-%l'],
-    'ProxyCommand false "%h" %p \'%r\' %n %% %k',
-  ].join('\n'))
+  const configFile = write(
+    'expanded',
+    [
+      ...['HostName %h.example', 'User me', 'Port 2200', 'HostKeyAlias Alias'],
+      ...[
+        'IdentityFile "~/my keys/%r@%h"',
+        'IdentityFile ${KEYS}/%n-%p-%%-%k',
+        'IdentityFile none',
+        'IdentityFile ~/.ssh/%C',
+        'CertificateFile %d/%u-%i-%L-%l',
+      ],
+      'ProxyCommand false "%h" %p \'%r\' %n %% %k',
+    ].join('\n'),
+  )
   const environment = { ...me.environment, KEYS: '/keys' }
-  const log = await new Promise<string>((resolve) => execFile('ssh', ['-v', '-F', configFile, 'db1'], { env: environment }, (_error, _stdout, stderr) => resolve(stderr)))
+  const log = await new Promise<string>((resolve) =>
+    execFile('ssh', ['-v', '-F', configFile, 'db1'], { env: environment }, (_error, _stdout, stderr) =>
+      resolve(stderr),
+    ),
+  )
   const all = (pattern: RegExp): readonly (string | undefined)[] => [...log.matchAll(pattern)].map(([, text]) => text)
   const settings = await resolveHost('db1', { configFile, here: { ...here(), environment }, mayRun: never })
   expect(settings).toMatchObject({
@@ -97,10 +136,20 @@ test.skipIf(!hasSsh)('keys, certificates and proxy commands are expanded as a co
 })
 
 test('all commands are told: those that run, and those that could run after a Match exec', async () => {
-  const configFile = write('commands', [
-    ...['Match host db* exec "on-vpn"', '  ProxyCommand direct %h', 'Match host web* exec "other"'],
-    ...['Host db1', '  ProxyCommand nc %h %p', '  KnownHostsCommand keys-of %h', '  LocalCommand hello', 'Host *', '  ProxyCommand never'],
-  ].join('\n'))
+  const configFile = write(
+    'commands',
+    [
+      ...['Match host db* exec "on-vpn"', '  ProxyCommand direct %h', 'Match host web* exec "other"'],
+      ...[
+        'Host db1',
+        '  ProxyCommand nc %h %p',
+        '  KnownHostsCommand keys-of %h',
+        '  LocalCommand hello',
+        'Host *',
+        '  ProxyCommand never',
+      ],
+    ].join('\n'),
+  )
   const commands = await commandsIn('db1', { configFile, here: me })
   expect(commands.ok && commands.value.map(({ option, text, line }) => [option, text, line])).toEqual([
     ['Match exec', 'on-vpn', 1],
@@ -112,7 +161,10 @@ test('all commands are told: those that run, and those that could run after a Ma
 
 test.skipIf(!hasSsh).each([
   ['behind an address', 'Match exec "true"\n  HostName inside\nMatch host inside exec "touch $CANARY"\n'],
-  ['behind a command that has to fail', 'Match !exec "true"\n  HostName outside\nMatch host db1 exec "touch $CANARY"\n'],
+  [
+    'behind a command that has to fail',
+    'Match !exec "true"\n  HostName outside\nMatch host db1 exec "touch $CANARY"\n',
+  ],
   ['on the same line', 'Match exec "true" exec "touch $CANARY"\n'],
   ['on a second look', 'Match canonical exec "touch $CANARY"\nMatch exec "true"\n  CanonicalizeHostname yes\n'],
   ['in a file that is left out', 'Host other\n  Include $HOME/left-out.conf\n'],
@@ -122,7 +174,8 @@ test.skipIf(!hasSsh).each([
   write('left-out.conf', 'Match exec "touch $CANARY"\n')
   const configFile = write('second.conf', config.replace('$HOME', home))
   const texts: string[] = []
-  const mayRun = async (commands: readonly HostCommand[]): Promise<boolean> => texts.push(...commands.map(({ text }) => text)) > 0
+  const mayRun = async (commands: readonly HostCommand[]): Promise<boolean> =>
+    texts.push(...commands.map(({ text }) => text)) > 0
   await resolveHost('db1', { configFile, mayRun, here: { ...me, environment: { ...me.environment, CANARY: canary } } })
   expect(existsSync(canary)).toBe(true)
   expect(texts).toContain('touch $CANARY')
@@ -149,7 +202,10 @@ test('what is wrong with a file is told with its line', async () => {
     ['/dev/zero', '/dev/zero is no regular file of at most 1024 KiB.'],
   ]
   for (const [configFile, message] of problems) {
-    for (const result of [await listHosts({ configFile, here: me }), await commandsIn('db1', { configFile, here: me })]) {
+    for (const result of [
+      await listHosts({ configFile, here: me }),
+      await commandsIn('db1', { configFile, here: me }),
+    ]) {
       expect(result).toMatchObject({ ok: false, error: { code: 'config-unreadable', message } })
     }
   }
@@ -158,7 +214,10 @@ test('what is wrong with a file is told with its line', async () => {
 test('files that others can write to are not read', async () => {
   const config = write('.ssh/config', 'Host db1\n')
   chmodSync(config, 0o666)
-  expect(await listHosts({ configFile: null, here: me })).toMatchObject({ ok: false, error: { message: `Other users can write to ${config}.` } })
+  expect(await listHosts({ configFile: null, here: me })).toMatchObject({
+    ok: false,
+    error: { message: `Other users can write to ${config}.` },
+  })
   chmodSync(config, 0o600)
   expect(readFileSync(config, 'utf8')).toBe('Host db1\n')
 })
@@ -174,7 +233,12 @@ test('on Windows the agent is at its named pipe, unless another or none is named
   const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32')
   onTestFinished(() => platform.mockRestore())
   const agentWith = async (config: string, environment: Here['environment'] = {}) => {
-    const found = await resolveHost('db1', { configFile: write('agent', config), here: { ...me, environment }, program: null, mayRun: never })
+    const found = await resolveHost('db1', {
+      configFile: write('agent', config),
+      here: { ...me, environment },
+      program: null,
+      mayRun: never,
+    })
     return found.ok ? found.value.identityAgent : found.error
   }
   expect(await agentWith('')).toBe(String.raw`\\.\pipe\openssh-ssh-agent`)

@@ -11,12 +11,15 @@ const ANSWER_MS_MAX = 15_000
 /** Usually 5,000. */
 const ANSWER_CHARACTERS_MAX = 1024 * 1024
 const COMPLAINT_CHARACTERS_SHOWN = 300
-/** How long the output is awaited after `ssh` has ended. What a `Match exec` left running in the background holds it open. */
+/**
+ * How long the output is awaited after `ssh` has ended. What a `Match exec` left running in the background holds it
+ * open.
+ */
 const LEFT_BEHIND_MS = 200
 
 /**
- * `ssh` gives the commands of `Match exec` to the shell that SHELL names. With this program in place of the shell none of them runs, each has failed, and
- * that does not depend on our own reader having found them.
+ * `ssh` gives the commands of `Match exec` to the shell that SHELL names. With this program in place of the shell none
+ * of them runs, each has failed, and that does not depend on our own reader having found them.
  */
 const NO_SHELL = ['/bin/false', '/usr/bin/false'].find((file) => existsSync(file)) ?? '/bin/false'
 
@@ -30,19 +33,34 @@ export interface Question {
 }
 
 /** What tells `ssh` of a host's user, port and configuration. The host follows behind `--`. */
-export const sshFlags = ({ user, port }: HostName, configFile: string | null): readonly string[] =>
-  [...(configFile === null ? [] : ['-F', configFile]), ...(user === null ? [] : ['-l', user]), ...(port === null ? [] : ['-p', String(port)])]
+export const sshFlags = ({ user, port }: HostName, configFile: string | null): readonly string[] => [
+  ...(configFile === null ? [] : ['-F', configFile]),
+  ...(user === null ? [] : ['-l', user]),
+  ...(port === null ? [] : ['-p', String(port)]),
+]
 
 /** Returns the options that `ssh -G` prints; null if there is no such program. */
 export async function askSsh(asked: HostName, question: Question): Promise<Result<Options | null, 'ssh-failed'>> {
   const { program, configFile, environment, mayExec } = question
   const { host } = asked
-  const outcome = await run(program, ['-T', '-G', ...sshFlags(asked, configFile), '--', host], mayExec ? environment : { ...environment, SHELL: NO_SHELL })
+  const outcome = await run(
+    program,
+    ['-T', '-G', ...sshFlags(asked, configFile), '--', host],
+    mayExec ? environment : { ...environment, SHELL: NO_SHELL },
+  )
   if (outcome === null) return ok(null)
   if (outcome.code === 0) return ok(parseAnswer(outcome.answer))
-  const complaint = outcome.complaint.split(/[\r\n]+/)[0]?.replace(/\p{C}/gu, '').slice(0, COMPLAINT_CHARACTERS_SHOWN)
-  const reason = outcome.code === null ? `it gave no answer within ${ANSWER_MS_MAX / 1000} s` : complaint || 'it gave no reason'
-  return fail('ssh-failed', `ssh did not look up ${host}: ${reason}.`, `Correct the configuration until "ssh -G ${host}" prints settings.`)
+  const complaint = outcome.complaint
+    .split(/[\r\n]+/)[0]
+    ?.replace(/\p{C}/gu, '')
+    .slice(0, COMPLAINT_CHARACTERS_SHOWN)
+  const reason =
+    outcome.code === null ? `it gave no answer within ${ANSWER_MS_MAX / 1000} s` : complaint || 'it gave no reason'
+  return fail(
+    'ssh-failed',
+    `ssh did not look up ${host}: ${reason}.`,
+    `Correct the configuration until "ssh -G ${host}" prints settings.`,
+  )
 }
 
 interface Outcome {
@@ -55,10 +73,19 @@ interface Outcome {
 /** Runs a program to its end. Returns null if it cannot be started. */
 function run(program: string, args: readonly string[], env: Here['environment']): Promise<Outcome | null> {
   return new Promise((resolve) => {
-    const child = spawn(program, args, { env, stdio: ['ignore', 'pipe', 'pipe'], timeout: ANSWER_MS_MAX, killSignal: 'SIGKILL' })
+    const child = spawn(program, args, {
+      env,
+      stdio: ['ignore', 'pipe', 'pipe'],
+      timeout: ANSWER_MS_MAX,
+      killSignal: 'SIGKILL',
+    })
     let [answer, complaint] = ['', '']
-    child.stdout.setEncoding('utf8').on('data', (text: string) => (answer = (answer + text).slice(0, ANSWER_CHARACTERS_MAX)))
-    child.stderr.setEncoding('utf8').on('data', (text: string) => (complaint = (complaint + text).slice(0, ANSWER_CHARACTERS_MAX)))
+    child.stdout
+      .setEncoding('utf8')
+      .on('data', (text: string) => (answer = (answer + text).slice(0, ANSWER_CHARACTERS_MAX)))
+    child.stderr
+      .setEncoding('utf8')
+      .on('data', (text: string) => (complaint = (complaint + text).slice(0, ANSWER_CHARACTERS_MAX)))
     child.once('error', () => resolve(null))
     child.once('exit', (code) => {
       const finish = (): void => {
@@ -75,7 +102,12 @@ function run(program: string, args: readonly string[], env: Here['environment'])
 /** Runs a command of `Match exec` as `ssh` does, and returns whether it succeeded. */
 export function succeeds(command: string, env: Here['environment']): Promise<boolean> {
   return new Promise((resolve) => {
-    const child = spawn(env['SHELL'] ?? '/bin/sh', ['-c', command], { env, stdio: 'ignore', timeout: ANSWER_MS_MAX, killSignal: 'SIGKILL' })
+    const child = spawn(env['SHELL'] ?? '/bin/sh', ['-c', command], {
+      env,
+      stdio: 'ignore',
+      timeout: ANSWER_MS_MAX,
+      killSignal: 'SIGKILL',
+    })
     child.once('error', () => resolve(false))
     child.once('exit', (code) => resolve(code === 0))
   })

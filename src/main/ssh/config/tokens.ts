@@ -7,7 +7,9 @@ import { textOf, type Options } from './options'
 /** By letter, without the `%`. */
 export type Tokens = Readonly<Record<string, string>>
 
-/** Returns what tokens stand for, as far as the options of a host are known. `asked` is the host as the user wrote it. */
+/**
+ * Returns what tokens stand for, as far as the options of a host are known. `asked` is the host as the user wrote it.
+ */
 export function tokensOf(asked: string, options: Options, here: Here): Tokens {
   const value = (name: string, otherwise: string): string => options.get(name)?.[0] ?? otherwise
   const [h, p, r] = [value('hostname', asked), value('port', '22'), value('user', here.user)]
@@ -18,7 +20,10 @@ export function tokensOf(asked: string, options: Options, here: Here): Tokens {
   return { ...own, h, p, r, j, C, n: asked, k: value('hostkeyalias', asked) }
 }
 
-/** Expands tokens and, given an environment, variables. What is unknown stays as it is: `ssh` would refuse it, a path with it does not exist. */
+/**
+ * Expands tokens and, given an environment, variables. What is unknown stays as it is: `ssh` would refuse it, a path
+ * with it does not exist.
+ */
 export function expand(text: string, tokens: Tokens, environment: Here['environment'] = {}): string {
   return text.replace(/%(.)|\$\{([^}]+)\}/gs, (whole: string, letter?: string, variable?: string) => {
     if (letter === '%') return '%'

@@ -21,29 +21,46 @@ export function makeServerKeys(): readonly [ServerKey, ServerKey, ServerKey, Ser
     return { privateKey: pair.private, text, key: Buffer.from(text.split(' ')[1] as string, 'base64') }
   }
   const { generateKeyPairSync: generate } = utils
-  return [read(generate('ed25519')), read(generate('ed25519')), read(generate('ecdsa', { bits: 256 })), read(generate('rsa', { bits: 1024 }))]
+  return [
+    read(generate('ed25519')),
+    read(generate('ed25519')),
+    read(generate('ecdsa', { bits: 256 })),
+    read(generate('rsa', { bits: 1024 })),
+  ]
 }
 
 /** Where the hosts of drawn files are. */
-export const PLACES: readonly Place[] = ['db1', 'db2.example.org', 'web.example.org', '10.0.0.5', '::1']
-  .flatMap((address) => [22, 2222].map((port) => ({ address, port, hostKeyAlias: null })))
+export const PLACES: readonly Place[] = ['db1', 'db2.example.org', 'web.example.org', '10.0.0.5', '::1'].flatMap(
+  (address) => [22, 2222].map((port) => ({ address, port, hostKeyAlias: null })),
+)
 
-export const pick = <Item>(random: Random, items: readonly Item[]): Item => items[random.integer(0, items.length)] as Item
+export const pick = <Item>(random: Random, items: readonly Item[]): Item =>
+  items[random.integer(0, items.length)] as Item
 
 /** Returns the text of a file with some of these keys. */
 export function drawKnownHosts(random: Random, keys: readonly ServerKey[]): string {
-  const lines = Array.from({ length: random.integer(1, 12) }, () => (random.next() < 0.2 ? drawNoise : drawLine)(random, pick(random, keys).text))
+  const lines = Array.from({ length: random.integer(1, 12) }, () =>
+    (random.next() < 0.2 ? drawNoise : drawLine)(random, pick(random, keys).text),
+  )
   return lines.join(pick(random, ['\n', '\n', '\r\n'])) + pick(random, ['\n', ''])
 }
 
 function drawLine(random: Random, key: string): string {
   const marker = pick(random, ['', '', '', '', '@revoked ', '@cert-authority  '])
   const space = pick(random, [' ', ' ', '\t', '  \t'])
-  return pick(random, ['', '', '  ']) + marker + drawNames(random) + space + key + pick(random, ['', '', ' root@db1', '\t# a comment'])
+  return (
+    pick(random, ['', '', '  ']) +
+    marker +
+    drawNames(random) +
+    space +
+    key +
+    pick(random, ['', '', ' root@db1', '\t# a comment'])
+  )
 }
 
 function drawNames(random: Random): string {
-  if (random.next() < 0.3) return hashName(nameOf(pick(random, PLACES)), Buffer.from(Array.from({ length: 20 }, () => random.integer(0, 256))))
+  if (random.next() < 0.3)
+    return hashName(nameOf(pick(random, PLACES)), Buffer.from(Array.from({ length: 20 }, () => random.integer(0, 256))))
   return Array.from({ length: random.integer(1, 4) }, () => drawPattern(random)).join(',')
 }
 
@@ -52,8 +69,15 @@ function drawPattern(random: Random): string {
   const from = random.integer(0, name.length)
   const to = random.integer(from, name.length + 1)
   const pattern = pick(random, [
-    name, name, name.toUpperCase(), '*', '*.example.org', '[*]:2222',
-    `${name.slice(0, from)}*${name.slice(to)}`, `${name.slice(0, from)}?${name.slice(from + 1)}`, `*${name.slice(from, to)}*`,
+    name,
+    name,
+    name.toUpperCase(),
+    '*',
+    '*.example.org',
+    '[*]:2222',
+    `${name.slice(0, from)}*${name.slice(to)}`,
+    `${name.slice(0, from)}?${name.slice(from + 1)}`,
+    `*${name.slice(from, to)}*`,
   ])
   return pick(random, ['', '', '', '!']) + pattern
 }
@@ -64,10 +88,25 @@ function drawNoise(random: Random, key: string): string {
   const name = nameOf(pick(random, PLACES))
   const hash = hashName(name)
   return pick(random, [
-    '', '  ', '# a comment', `#${name} ${type} ${base64}`, `${name} `, `${name} ${type}`, `${name} ${type} # ${base64}`, `${name} ${base64}`,
-    `${name} ${type} ${base64.slice(0, random.integer(0, base64.length))}`, `${name} ${type} ${base64}=`, `${name} ssh-unknown ${base64}`,
-    `${name} ssh-ed25519 ${base64}`, `${name} rsa-sha2-512 ${base64}`, `${name} 1024 35 123456789`,
-    `@revoked @revoked ${name} ${type} ${base64}`, `@unknown ${name} ${type} ${base64}`, `@revoked ${type} ${base64}`,
-    `${hash.slice(0, -2)} ${type} ${base64}`, `${hash},${name} ${type} ${base64}`, `|2${hash.slice(2)} ${type} ${base64}`,
+    '',
+    '  ',
+    '# a comment',
+    `#${name} ${type} ${base64}`,
+    `${name} `,
+    `${name} ${type}`,
+    `${name} ${type} # ${base64}`,
+    `${name} ${base64}`,
+    `${name} ${type} ${base64.slice(0, random.integer(0, base64.length))}`,
+    `${name} ${type} ${base64}=`,
+    `${name} ssh-unknown ${base64}`,
+    `${name} ssh-ed25519 ${base64}`,
+    `${name} rsa-sha2-512 ${base64}`,
+    `${name} 1024 35 123456789`,
+    `@revoked @revoked ${name} ${type} ${base64}`,
+    `@unknown ${name} ${type} ${base64}`,
+    `@revoked ${type} ${base64}`,
+    `${hash.slice(0, -2)} ${type} ${base64}`,
+    `${hash},${name} ${type} ${base64}`,
+    `|2${hash.slice(2)} ${type} ${base64}`,
   ])
 }

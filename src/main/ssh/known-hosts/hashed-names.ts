@@ -1,8 +1,10 @@
 /**
- * Hashed names of known_hosts, `|1|salt|hash`: the hash is the HMAC-SHA1 (RFC 2104) of a host's name with the salt as key.
+ * Hashed names of known_hosts, `|1|salt|hash`: the hash is the HMAC-SHA1 (RFC 2104) of a host's name with the salt as
+ * key.
  *
- * Each line has a salt of its own, so looking up one name takes a hash for every line. node:crypto takes 3 to 6 µs for each, most of it to set the
- * hash up. SHA-1 (RFC 3174) is written out here because it takes 0.7 µs: what depends on the salt alone is computed when the line is read.
+ * Each line has a salt of its own, so looking up one name takes a hash for every line. node:crypto takes 3 to 6 µs for
+ * each, most of it to set the hash up. SHA-1 (RFC 3174) is written out here because it takes 0.7 µs: what depends on
+ * the salt alone is computed when the line is read.
  */
 import { createHmac, randomBytes } from 'node:crypto'
 
@@ -12,7 +14,9 @@ const HASH_BYTES = 20
 const HASH = '([A-Za-z0-9+/]{26}[AEIMQUYcgkosw048]=)'
 const HASHED_NAME = new RegExp(`^\\|1\\|${HASH}\\|${HASH}$`)
 
-/** Words of 32 bits: the states of the inner and the outer hash after the salt, and the hash that a name has to give. */
+/**
+ * Words of 32 bits: the states of the inner and the outer hash after the salt, and the hash that a name has to give.
+ */
 export interface HashedName {
   readonly inner: Int32Array
   readonly outer: Int32Array
@@ -24,7 +28,11 @@ export function readHashedName(text: string): HashedName | null {
   const [, salt, hash] = HASHED_NAME.exec(text) ?? []
   if (salt === undefined || hash === undefined) return null
   const key = wordsOf(Buffer.from(salt, 'base64'))
-  return { inner: hashOfKey(key, 0x36363636), outer: hashOfKey(key, 0x5c5c5c5c), hash: wordsOf(Buffer.from(hash, 'base64')) }
+  return {
+    inner: hashOfKey(key, 0x36363636),
+    outer: hashOfKey(key, 0x5c5c5c5c),
+    hash: wordsOf(Buffer.from(hash, 'base64')),
+  }
 }
 
 /** Returns `name` hashed, with a new salt if none is given. */
@@ -53,13 +61,18 @@ function wordsOf(bytes: Buffer): Int32Array {
   return words
 }
 
-/** Returns the blocks of a message that follows a block of key. SHA-1 ends each message with a bit and with its length in bits. */
+/**
+ * Returns the blocks of a message that follows a block of key. SHA-1 ends each message with a bit and with its length
+ * in bits.
+ */
 function blocksAfterKey(message: Buffer): Int32Array[] {
   const padded = Buffer.alloc(Math.ceil((message.length + 9) / BLOCK_BYTES) * BLOCK_BYTES)
   message.copy(padded)
   padded[message.length] = 0x80
   padded.writeUInt32BE((BLOCK_BYTES + message.length) * 8, padded.length - 4)
-  return Array.from({ length: padded.length / BLOCK_BYTES }, (_, i) => wordsOf(padded.subarray(i * BLOCK_BYTES, (i + 1) * BLOCK_BYTES)))
+  return Array.from({ length: padded.length / BLOCK_BYTES }, (_, i) =>
+    wordsOf(padded.subarray(i * BLOCK_BYTES, (i + 1) * BLOCK_BYTES)),
+  )
 }
 
 const START = Int32Array.of(0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476, 0xc3d2e1f0)
@@ -74,18 +87,32 @@ function hashOfKey(key: Int32Array, mask: number): Int32Array {
 }
 
 function addBlock(state: Int32Array, block: Int32Array): void {
-  const before = { a: state[0] as number, b: state[1] as number, c: state[2] as number, d: state[3] as number, e: state[4] as number }
+  const before = {
+    a: state[0] as number,
+    b: state[1] as number,
+    c: state[2] as number,
+    d: state[3] as number,
+    e: state[4] as number,
+  }
   let { a, b, c, d, e } = before
   schedule.set(block)
   for (let i = 0; i < schedule.length; i += 1) {
     if (i >= 16) {
-      const word = (schedule[i - 3] as number) ^ (schedule[i - 8] as number) ^ (schedule[i - 14] as number) ^ (schedule[i - 16] as number)
+      const word =
+        (schedule[i - 3] as number) ^
+        (schedule[i - 8] as number) ^
+        (schedule[i - 14] as number) ^
+        (schedule[i - 16] as number)
       schedule[i] = (word << 1) | (word >>> 31)
     }
-    const mixed = i < 20 ? (d ^ (b & (c ^ d))) + 0x5a827999
-      : i < 40 ? (b ^ c ^ d) + 0x6ed9eba1
-      : i < 60 ? ((b & c) | (d & (b | c))) + 0x8f1bbcdc
-      : (b ^ c ^ d) + 0xca62c1d6
+    const mixed =
+      i < 20
+        ? (d ^ (b & (c ^ d))) + 0x5a827999
+        : i < 40
+          ? (b ^ c ^ d) + 0x6ed9eba1
+          : i < 60
+            ? ((b & c) | (d & (b | c))) + 0x8f1bbcdc
+            : (b ^ c ^ d) + 0xca62c1d6
     const next = (((a << 5) | (a >>> 27)) + mixed + e + (schedule[i] as number)) | 0
     e = d
     d = c

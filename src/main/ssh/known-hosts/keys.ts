@@ -1,6 +1,6 @@
 /**
- * Public keys as SSH sends them (RFC 4253, section 6.6), and as ssh2 hands them over: fields, each under its length of four bytes. The first
- * field names the type of the key.
+ * Public keys as SSH sends them (RFC 4253, section 6.6), and as ssh2 hands them over: fields, each under its length of
+ * four bytes. The first field names the type of the key.
  */
 import { createHash } from 'node:crypto'
 
@@ -26,12 +26,17 @@ export function keyType(key: Buffer): string | null {
 }
 
 /** Returns `SHA256:...`, as `ssh-keygen -lf` prints it. */
-export const fingerprint = (key: Buffer): string => `SHA256:${createHash('sha256').update(key).digest('base64').replace('=', '')}`
+export const fingerprint = (key: Buffer): string =>
+  `SHA256:${createHash('sha256').update(key).digest('base64').replace('=', '')}`
 
 /** Returns the type of the keys that a signature algorithm uses. Only RSA keys sign with several algorithms. */
-export const typeForAlgorithm = (algorithm: string): string => (algorithm.startsWith('rsa-sha2-') ? 'ssh-rsa' : algorithm)
+export const typeForAlgorithm = (algorithm: string): string =>
+  algorithm.startsWith('rsa-sha2-') ? 'ssh-rsa' : algorithm
 
-/** Returns the bytes of a text in base64; null if the text is cut short or written in another way than OpenSSH writes it. */
+/**
+ * Returns the bytes of a text in base64; null if the text is cut short or written in another way than OpenSSH writes
+ * it.
+ */
 export function fromBase64(text: string): Buffer | null {
   const bytes = Buffer.from(text, 'base64')
   return bytes.toString('base64') === text ? bytes : null

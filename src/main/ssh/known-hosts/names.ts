@@ -10,23 +10,35 @@ export interface Place {
   readonly hostKeyAlias: string | null
 }
 
-/** Returns the name under which OpenSSH remembers the key of a host: `db1`, or `[db1]:2222` where the port is not 22. */
+/**
+ * Returns the name under which OpenSSH remembers the key of a host: `db1`, or `[db1]:2222` where the port is not 22.
+ */
 export function nameOf({ address, port, hostKeyAlias }: Place): string {
   return (hostKeyAlias ?? (port === DEFAULT_PORT ? address : `[${address}]:${port}`)).toLowerCase()
 }
 
-/** Names as a line gives them: patterns under commas, or one hashed name. Null: a hash that is broken, which no host has. */
+/**
+ * Names as a line gives them: patterns under commas, or one hashed name. Null: a hash that is broken, which no host
+ * has.
+ */
 export type Names = readonly string[] | HashedName | null
 
-export const readNames = (text: string): Names => (text.startsWith('|') ? readHashedName(text) : text.toLowerCase().split(','))
+export const readNames = (text: string): Names =>
+  text.startsWith('|') ? readHashedName(text) : text.toLowerCase().split(',')
 
-/** Returns a function that tells whether the names of a line include `name`. A pattern after `!` excludes it, whatever the other patterns say. */
+/**
+ * Returns a function that tells whether the names of a line include `name`. A pattern after `!` excludes it, whatever
+ * the other patterns say.
+ */
 export function namesTest(name: string): (names: Names) => boolean {
   const isHashOfName = hashedNameTest(name)
   return (names) => {
     if (names === null) return false
     if ('hash' in names) return isHashOfName(names)
-    return names.some((pattern) => isLike(name, pattern)) && !names.some((pattern) => pattern.startsWith('!') && isLike(name, pattern.slice(1)))
+    return (
+      names.some((pattern) => isLike(name, pattern)) &&
+      !names.some((pattern) => pattern.startsWith('!') && isLike(name, pattern.slice(1)))
+    )
   }
 }
 

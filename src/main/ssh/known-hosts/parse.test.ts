@@ -16,7 +16,10 @@ const FILES = 300
 const MARKERS = { revoked: 'REVOKED', 'cert-authority': 'CA' }
 const hasKeygen = spawnSync('ssh-keygen', ['-?']).error === undefined
 
-/** Returns what ssh-keygen prints for each list of arguments. One shell starts all of them: it does so ten times as fast as this process. */
+/**
+ * Returns what ssh-keygen prints for each list of arguments. One shell starts all of them: it does so ten times as fast
+ * as this process.
+ */
 function keygen(calls: readonly (readonly string[])[]): string[] {
   const input = calls.map((words) => `ssh-keygen ${words.map((word) => `'${word}'`).join(' ')} 2>&1; echo =`).join('\n')
   return spawnSync('sh', { input, encoding: 'utf8', maxBuffer: Infinity }).stdout.split('=\n')
@@ -38,8 +41,15 @@ test.skipIf(!hasKeygen)(`${FILES} drawn files have the same lines for a host as 
   let found = 0
   for (const [i, { file, place }] of checks.flat().entries()) {
     const text = readFileSync(file, 'utf8')
-    const ours = findKeys(parseKnownHosts(text, file), place).named.map(({ line, marker, key }) => [String(line), marker === null ? '' : MARKERS[marker], fingerprint(key)])
-    const theirs = Array.from(answers[i]?.matchAll(/found: line (\d+) (.*)\n.* (SHA256:\S+)/g) ?? [], ([, ...parts]) => parts)
+    const ours = findKeys(parseKnownHosts(text, file), place).named.map(({ line, marker, key }) => [
+      String(line),
+      marker === null ? '' : MARKERS[marker],
+      fingerprint(key),
+    ])
+    const theirs = Array.from(
+      answers[i]?.matchAll(/found: line (\d+) (.*)\n.* (SHA256:\S+)/g) ?? [],
+      ([, ...parts]) => parts,
+    )
     expect(ours, `${path.basename(file)}: ${nameOf(place)} in\n${text}`).toEqual(theirs)
     found += ours.length
   }

@@ -8,14 +8,20 @@ export interface KnownHostsLine {
   readonly file: string
   /** The first line is 1. */
   readonly line: number
-  /** `revoked`: the key is never accepted. `cert-authority`: the key signs the certificates of hosts. Null: the key is a host's own. */
+  /**
+   * `revoked`: the key is never accepted. `cert-authority`: the key signs the certificates of hosts. Null: the key is a
+   * host's own.
+   */
   readonly marker: 'revoked' | 'cert-authority' | null
   readonly names: Names
   readonly algorithm: string
   readonly base64: string
 }
 
-/** Reads the text of a known_hosts file. Skips what OpenSSH skips: comments, unknown markers and lines that are cut short. */
+/**
+ * Reads the text of a known_hosts file. Skips what OpenSSH skips: comments, unknown markers and lines that are cut
+ * short.
+ */
 export function parseKnownHosts(text: string, file: string): KnownHostsLine[] {
   return text.split('\n').flatMap((content, index) => {
     if (content.length > LINE_CHARACTERS_MAX) return []

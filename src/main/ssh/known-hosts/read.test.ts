@@ -9,10 +9,20 @@ const [{ text }] = makeServerKeys()
 
 it("the user's file comes before the global one, and a missing file is like an empty one", async () => {
   const folder = temporaryFolder()
-  const [user, missing, global] = ['user', 'missing', 'global'].map((name) => path.join(folder, name)) as [string, string, string]
+  const [user, missing, global] = ['user', 'missing', 'global'].map((name) => path.join(folder, name)) as [
+    string,
+    string,
+    string,
+  ]
   writeFileSync(user, `db1 ${text}\n`)
   writeFileSync(global, `# all hosts\ndb1 ${text}\n`)
-  expect(await readKnownHosts([user, missing, '/dev/null', global])).toMatchObject({ ok: true, value: [{ file: user, line: 1 }, { file: global, line: 2 }] })
+  expect(await readKnownHosts([user, missing, '/dev/null', global])).toMatchObject({
+    ok: true,
+    value: [
+      { file: user, line: 1 },
+      { file: global, line: 2 },
+    ],
+  })
 })
 
 it('a line that was added since the last time is read', async () => {
@@ -30,7 +40,9 @@ it('a file that cannot be read whole is no empty file: its hosts would look new'
   const file = path.join(folder, 'known_hosts')
   writeFileSync(file, `db1 ${text}\n`)
   truncateSync(file, 64 * 1024 * 1024)
-  expect(await readKnownHosts([file])).toMatchObject({ error: { code: 'known-hosts-unreadable', message: `${file} could not be read: it has more than 32 MB.` } })
+  expect(await readKnownHosts([file])).toMatchObject({
+    error: { code: 'known-hosts-unreadable', message: `${file} could not be read: it has more than 32 MB.` },
+  })
   writeFileSync(file, `db1 ${text}\n`)
   expect(await readKnownHosts([file])).toMatchObject({ ok: true, value: [{ line: 1 }] })
 })

@@ -12,8 +12,8 @@ const LIKE_EMPTY = ['ENOENT', 'ENOTDIR', 'EACCES']
 type Lines = Result<readonly KnownHostsLine[], 'known-hosts-unreadable'>
 
 /**
- * Reads known_hosts files in the order given: the user's first, then the global ones. Fails if a file cannot be read whole, because its hosts would
- * look new, even those whose key was revoked.
+ * Reads known_hosts files in the order given: the user's first, then the global ones. Fails if a file cannot be read
+ * whole, because its hosts would look new, even those whose key was revoked.
  */
 export async function readKnownHosts(files: readonly string[]): Promise<Lines> {
   const all = await Promise.all(files.map(readLines))
@@ -47,4 +47,5 @@ function parse(text: string, file: string): Lines {
   return lines.length > LINES_MAX ? unreadable(file, `it has more than ${LINES_MAX} lines`) : ok(lines)
 }
 
-const unreadable = (file: string, reason: string): Lines => fail('known-hosts-unreadable', `${file} could not be read: ${reason}.`, 'Correct the file, then connect again.')
+const unreadable = (file: string, reason: string): Lines =>
+  fail('known-hosts-unreadable', `${file} could not be read: ${reason}.`, 'Correct the file, then connect again.')

@@ -1,6 +1,18 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { appendFileSync, chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  chmodSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import path from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setImmediate } from 'node:timers/promises'
@@ -24,7 +36,10 @@ const lockOf = (file: string): string => `${file}.quorate-lock`
 describe('a key that is remembered', () => {
   it('is known from then on, under a hashed name too', async () => {
     const file = path.join(temporaryFolder(), 'known_hosts')
-    for (const [address, hashed] of [['db1', true], ['db2', false]] as const) {
+    for (const [address, hashed] of [
+      ['db1', true],
+      ['db2', false],
+    ] as const) {
       const place = { address, port: 22, hostKeyAlias: null }
       expect(await rememberKey(file, place, key, { hashed })).toMatchObject({ ok: true })
       const lines = await readKnownHosts([file])
@@ -70,13 +85,17 @@ describe('a key that is remembered', () => {
   it('is refused under a name that would stand for other hosts or break the line', async () => {
     const file = path.join(temporaryFolder(), 'known_hosts')
     for (const address of ['*', 'db?', 'db1,db2', 'db1 db2', 'db1\ndb2', '#db1', '@revoked', '']) {
-      expect(await rememberKey(file, { address, port: 22, hostKeyAlias: null }, key, PLAIN)).toMatchObject({ error: { code: 'name-unsafe' } })
+      expect(await rememberKey(file, { address, port: 22, hostKeyAlias: null }, key, PLAIN)).toMatchObject({
+        error: { code: 'name-unsafe' },
+      })
     }
     expect(existsSync(file)).toBe(false)
   })
 
   it('says why it cannot be written', async () => {
-    expect(await rememberKey(temporaryFolder(), db1, key, PLAIN)).toMatchObject({ error: { code: 'known-hosts-not-written', message: expect.stringContaining('EISDIR') as string } })
+    expect(await rememberKey(temporaryFolder(), db1, key, PLAIN)).toMatchObject({
+      error: { code: 'known-hosts-not-written', message: expect.stringContaining('EISDIR') as string },
+    })
   })
 })
 
@@ -96,8 +115,12 @@ describe('other writers', () => {
     const program = await buildProgram(path.join(import.meta.dirname, 'writer.fixture.ts'))
     const names = ['a', 'b', 'c', 'd']
     await Promise.all(names.map((name) => text(spawn(process.execPath, [program, file, name, '0', '25']).stdout)))
-    const written = readFileSync(file, 'utf8').split('\n').map((line) => line.split(' ')[0])
-    expect(written.sort()).toEqual(['', ...names.flatMap((name) => Array.from({ length: 25 }, (_, i) => `${name}-${i}`))].sort())
+    const written = readFileSync(file, 'utf8')
+      .split('\n')
+      .map((line) => line.split(' ')[0])
+    expect(written.sort()).toEqual(
+      ['', ...names.flatMap((name) => Array.from({ length: 25 }, (_, i) => `${name}-${i}`))].sort(),
+    )
   })
 
   it('that were killed long ago are not waited for', async () => {
@@ -119,14 +142,18 @@ it(`a writer that is killed ${KILLS} times while it writes leaves whole lines, a
   let count = 0
   let writesCut = 0
   for (let kill = 0; kill < KILLS; kill += 1) {
-    const child = spawn(process.execPath, [program, file, 'db', String(count), '1000000'], { stdio: ['ignore', 'pipe', 'inherit'] })
+    const child = spawn(process.execPath, [program, file, 'db', String(count), '1000000'], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    })
     const said = text(child.stdout)
     await once(child.stdout, 'readable')
     while (!existsSync(lockOf(file))) await setImmediate()
     for (let turns = random.integer(0, 100); turns > 0; turns -= 1) await setImmediate()
     child.kill('SIGKILL')
     const last = Number((await said).trim().split('\n').at(-1))
-    const hosts = readFileSync(file, 'utf8').split('\n').map((line) => /^(\S+) ssh-ed25519 \S{68}$/.exec(line)?.[1] ?? line)
+    const hosts = readFileSync(file, 'utf8')
+      .split('\n')
+      .map((line) => /^(\S+) ssh-ed25519 \S{68}$/.exec(line)?.[1] ?? line)
     count = hosts.length - 1
     expect(hosts).toEqual([...Array.from({ length: count }, (_, i) => `db-${i}`), ''])
     expect(count).toBeGreaterThan(last)

@@ -20,13 +20,23 @@ const UNSAFE_NAME = /^$|[\s\p{Cc},*?!|#@'"\\]/u
 type Remembered = Result<null, 'name-unsafe' | 'known-hosts-busy' | 'known-hosts-not-written'>
 
 /**
- * Adds the key of a host to a known_hosts file; makes the file if it is missing. The file is replaced as a whole: a crash leaves the old file or the
- * new one. Nothing is written to what is not a file, such as /dev/null.
+ * Adds the key of a host to a known_hosts file; makes the file if it is missing. The file is replaced as a whole: a
+ * crash leaves the old file or the new one. Nothing is written to what is not a file, such as /dev/null.
  */
-export async function rememberKey(file: string, place: Place, key: Buffer, { hashed }: { readonly hashed: boolean }): Promise<Remembered> {
+export async function rememberKey(
+  file: string,
+  place: Place,
+  key: Buffer,
+  { hashed }: { readonly hashed: boolean },
+): Promise<Remembered> {
   const name = nameOf(place)
   const type = keyType(key)
-  if (type === null || UNSAFE_NAME.test(name)) return fail('name-unsafe', `${file} cannot hold a key for "${name}".`, 'Set HostKeyAlias to a name without special characters.')
+  if (type === null || UNSAFE_NAME.test(name))
+    return fail(
+      'name-unsafe',
+      `${file} cannot hold a key for "${name}".`,
+      'Set HostKeyAlias to a name without special characters.',
+    )
   lastWrite = lastWrite.then(() => write(file, `${hashed ? hashName(name) : name} ${type} ${key.toString('base64')}\n`))
   return await lastWrite
 }
@@ -44,11 +54,18 @@ async function write(file: string, line: string): Promise<Remembered> {
     }
     return fail('known-hosts-busy', `Other programs kept changing ${file}.`, 'Connect again to remember the host.')
   } catch (error) {
-    return fail('known-hosts-not-written', `${file} could not be written (${codeOf(error)}).`, 'Check that the file and its folder belong to you and are not read-only.')
+    return fail(
+      'known-hosts-not-written',
+      `${file} could not be written (${codeOf(error)}).`,
+      'Check that the file and its folder belong to you and are not read-only.',
+    )
   }
 }
 
-/** Returns where the file really is, because people link to files in a repository; null if it is no file. Fails if the user made it read-only. */
+/**
+ * Returns where the file really is, because people link to files in a repository; null if it is no file. Fails if the
+ * user made it read-only.
+ */
 async function existingFile(file: string): Promise<string | null> {
   await mkdir(path.dirname(file), { recursive: true, mode: 0o700 })
   const handle = await open(file, 'a+', 0o600)
@@ -60,8 +77,9 @@ async function existingFile(file: string): Promise<string | null> {
 }
 
 /**
- * Replaces a file by a copy with one more line. Returns false if another program was at the file. The copy is made inside the lock, which is a folder:
- * removing an old lock removes the copy too, so that its writer can no longer put it in place.
+ * Replaces a file by a copy with one more line. Returns false if another program was at the file. The copy is made
+ * inside the lock, which is a folder: removing an old lock removes the copy too, so that its writer can no longer put
+ * it in place.
  */
 async function addLine(file: string, line: string): Promise<boolean> {
   const lock = `${file}.quorate-lock`

@@ -1,4 +1,7 @@
-/** What an agent holds, of every kind. The package ssh2 leaves out the keys that it does not know: certificates and security keys. */
+/**
+ * What an agent holds, of every kind. The package ssh2 leaves out the keys that it does not know: certificates and
+ * security keys.
+ */
 import { connect } from 'node:net'
 import { fieldsOf } from '../known-hosts'
 import { SSH_LIMITS } from '../limits'
@@ -26,12 +29,16 @@ export function heldKeys(socketFile: string): Promise<readonly HeldKey[]> {
       answer = Buffer.concat([answer, data])
       if (isWhole() || answer.length > SSH_LIMITS.agentBytesMax) socket.destroy()
     })
-    socket.on('error', () => undefined).once('close', () => {
-      clearTimeout(timer)
-      resolve(isWhole() && answer[4] === KEYS ? pairsOf(fieldsOf(answer.subarray(KEYS_AT)) ?? []) : [])
-    })
+    socket
+      .on('error', () => undefined)
+      .once('close', () => {
+        clearTimeout(timer)
+        resolve(isWhole() && answer[4] === KEYS ? pairsOf(fieldsOf(answer.subarray(KEYS_AT)) ?? []) : [])
+      })
   })
 }
 
 const pairsOf = (fields: readonly Buffer[]): readonly HeldKey[] =>
-  fields.flatMap((publicKey, index) => (index % 2 === 0 ? [{ publicKey, comment: fields[index + 1]?.toString('utf8') ?? '' }] : []))
+  fields.flatMap((publicKey, index) =>
+    index % 2 === 0 ? [{ publicKey, comment: fields[index + 1]?.toString('utf8') ?? '' }] : [],
+  )

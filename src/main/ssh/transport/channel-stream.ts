@@ -2,8 +2,8 @@ import { Duplex } from 'node:stream'
 import { SSH_LIMITS } from '../limits'
 
 /**
- * A channel of ssh2 as a stream that closes when it is destroyed. The channel itself only asks the server to close it: it stays open, and delivers data,
- * until the server agrees.
+ * A channel of ssh2 as a stream that closes when it is destroyed. The channel itself only asks the server to close it:
+ * it stays open, and delivers data, until the server agrees.
  */
 export class ChannelStream extends Duplex {
   private readonly channel: Duplex
@@ -20,7 +20,10 @@ export class ChannelStream extends Duplex {
       if (droppedBytes + channel.readableLength > SSH_LIMITS.unreadBytesMax) flooded()
       return push(data)
     }
-    channel.on('error', () => undefined).on('data', (data: Buffer) => void (this.destroyed || this.push(data) || channel.pause())).once('end', () => this.push(null))
+    channel
+      .on('error', () => undefined)
+      .on('data', (data: Buffer) => void (this.destroyed || this.push(data) || channel.pause()))
+      .once('end', () => this.push(null))
     this.on('error', () => undefined).once('end', () => this.destroy())
   }
 

@@ -1,4 +1,6 @@
-/** Servers that let the user in, and then break the rules of channels. Each loses its connection within a few megabytes. */
+/**
+ * Servers that let the user in, and then break the rules of channels. Each loses its connection within a few megabytes.
+ */
 import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import type { Connection as ClientConnection } from 'ssh2'
@@ -14,13 +16,20 @@ const PACKETS_MAX = 10_000
 
 interface Inside {
   readonly _sock: Socket
-  readonly _protocol: { channelData(channel: number, data: Buffer): void; openssh_authAgent(channel: number, window: number, packetBytes: number): void; ping(): void }
+  readonly _protocol: {
+    channelData(channel: number, data: Buffer): void
+    openssh_authAgent(channel: number, window: number, packetBytes: number): void
+    ping(): void
+  }
 }
 
 /** Runs one program on a server that reads nothing from then on. */
 async function runOnDeafServer() {
   const clients: ClientConnection[] = []
-  const { settings } = await startTestServer({ connected: (client) => void clients.push(client.on('session', (accept) => accept().on('exec', (begin) => void begin()))) })
+  const { settings } = await startTestServer({
+    connected: (client) =>
+      void clients.push(client.on('session', (accept) => accept().on('exec', (begin) => void begin()))),
+  })
   const connection = value(await openTestNetwork(settings).network.connect('db1'))
   const { stream } = value(await connection.run('cat'))
   const server = clients[0] as unknown as Inside

@@ -16,11 +16,15 @@ vi.mock('../limits', async (original) => {
 })
 
 /** Sends the same for as long as somebody takes it. */
-const endless = (text: string) => (socket: Socket): void => {
-  const send = (): void => { while (socket.write(text, 'latin1')); }
-  socket.on('drain', send)
-  send()
-}
+const endless =
+  (text: string) =>
+  (socket: Socket): void => {
+    const send = (): void => {
+      while (socket.write(text, 'latin1'));
+    }
+    socket.on('drain', send)
+    send()
+  }
 
 /** A message that means nothing (SSH_MSG_IGNORE), and is allowed at any time. */
 function ignored(): string {
@@ -50,30 +54,58 @@ async function serve(answer: (socket: Socket) => void): Promise<number> {
 it.each([
   ['an endless greeting of lines', endless('Welcome to this host.\r\n'.repeat(1_000))],
   ['an endless greeting without a line', endless('x'.repeat(20_000))],
-  ['garbage after a good greeting', (socket: Socket): void => { socket.write('SSH-2.0-OpenSSH_9.2\r\n'); endless('\xff\x00\x17'.repeat(10_000))(socket) }],
-  ['messages without a meaning', (socket: Socket): void => { socket.write('SSH-2.0-OpenSSH_9.2\r\n'); endless(ignored())(socket) }],
-  ['a page of HTML', (socket: Socket): void => void socket.end('HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n')],
+  [
+    'garbage after a good greeting',
+    (socket: Socket): void => {
+      socket.write('SSH-2.0-OpenSSH_9.2\r\n')
+      endless('\xff\x00\x17'.repeat(10_000))(socket)
+    },
+  ],
+  [
+    'messages without a meaning',
+    (socket: Socket): void => {
+      socket.write('SSH-2.0-OpenSSH_9.2\r\n')
+      endless(ignored())(socket)
+    },
+  ],
+  [
+    'a page of HTML',
+    (socket: Socket): void => void socket.end('HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n'),
+  ],
 ])('a server that sends %s fails', async (_what, answer) => {
   const port = await serve(answer)
   const before = process.memoryUsage().rss
-  expect(await openTestNetwork(settingsOf(port, '/dev/null', '/dev/null')).network.connect('db1')).toMatchObject({ ok: false, error: { code: 'no-ssh' } })
+  expect(await openTestNetwork(settingsOf(port, '/dev/null', '/dev/null')).network.connect('db1')).toMatchObject({
+    ok: false,
+    error: { code: 'no-ssh' },
+  })
   expect(process.memoryUsage().rss - before).toBeLessThan(MEMORY_BYTES_MAX)
 })
 
 it('a host that hangs is given up in time, and no other waits for it', async () => {
   const hanging = settingsOf(await serve(() => undefined), '/dev/null', '/dev/null')
   const { settings } = await startTestServer()
-  const network = new Network({ config: null, questions: NOBODY, resolve: (name) => Promise.resolve(ok(name === 'db1' ? settings : { ...hanging, name })) })
+  const network = new Network({
+    config: null,
+    questions: NOBODY,
+    resolve: (name) => Promise.resolve(ok(name === 'db1' ? settings : { ...hanging, name })),
+  })
   onTestFinished(() => network.close())
   const hangs = network.connect('db2')
   value(await network.connect('db1'))
   expect(await Promise.race([hangs, Promise.resolve('still waits')])).toBe('still waits')
-  expect(await hangs).toMatchObject({ error: { code: 'not-reached', message: 'db2 did not answer within 5 s (greeting).' } })
+  expect(await hangs).toMatchObject({
+    error: { code: 'not-reached', message: 'db2 did not answer within 5 s (greeting).' },
+  })
 })
 
 it('a connection on which a host falls silent ends by itself', async () => {
   let silence = (): void => undefined
-  const { settings } = await startTestServer({ connected: (client) => { silence = () => void (client as unknown as { readonly _sock: Socket })._sock.pause() } })
+  const { settings } = await startTestServer({
+    connected: (client) => {
+      silence = () => void (client as unknown as { readonly _sock: Socket })._sock.pause()
+    },
+  })
   const connection = value(await openTestNetwork(settings).network.connect('db1'))
   const ended = new Promise((resolve) => connection.onClose(resolve))
   silence()

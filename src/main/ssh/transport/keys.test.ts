@@ -23,16 +23,26 @@ it('at most five keys are offered, each once, and none that others can read', as
   expect(said.join('\n')).not.toContain(`not accept: key ${open}`)
 })
 
-it.skipIf(process.platform === 'win32').each([[false, '(agent).'], [true, `${path.sep}id.`]])('the agent logs in before a file does, but not with IdentitiesOnly (%s)', async (identitiesOnly, used) => {
+it.skipIf(process.platform === 'win32').each([
+  [false, '(agent).'],
+  [true, `${path.sep}id.`],
+])('the agent logs in before a file does, but not with IdentitiesOnly (%s)', async (identitiesOnly, used) => {
   const { settings, folder } = await startTestServer()
   const [key, identityAgent] = [ssh2.utils.parseKey(makeKey().private) as ParsedKey, path.join(folder, 'agent')]
   const server = createServer((socket) => {
     const agent = new ssh2.AgentProtocol(false)
-    agent.on('identities', (request) => agent.getIdentitiesReply(request, [key])).on('sign', (request, _key, data) => agent.signReply(request, key.sign(data)))
-    socket.on('error', () => undefined).pipe(agent).pipe(socket)
+    agent
+      .on('identities', (request) => agent.getIdentitiesReply(request, [key]))
+      .on('sign', (request, _key, data) => agent.signReply(request, key.sign(data)))
+    socket
+      .on('error', () => undefined)
+      .pipe(agent)
+      .pipe(socket)
   }).listen(identityAgent)
   onTestFinished(() => void server.close())
   const { network, steps } = openTestNetwork({ ...settings, identityAgent, identitiesOnly })
   await network.connect('db1')
-  expect(steps.filter(({ step }) => step === 'login')).toMatchObject([{ ok: true, text: expect.stringContaining(used) as string }])
+  expect(steps.filter(({ step }) => step === 'login')).toMatchObject([
+    { ok: true, text: expect.stringContaining(used) as string },
+  ])
 })

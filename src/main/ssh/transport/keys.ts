@@ -1,4 +1,7 @@
-/** The keys that are offered to a host, in the order of OpenSSH: those of the configuration first, and the agent's before those in files. */
+/**
+ * The keys that are offered to a host, in the order of OpenSSH: those of the configuration first, and the agent's
+ * before those in files.
+ */
 import { readFile, stat } from 'node:fs/promises'
 import ssh2, { type KnownPublicKeys, type ParsedKey, type SignCallback, type SigningRequestOptions } from 'ssh2'
 import type { Questions } from '../connection'
@@ -33,7 +36,12 @@ export class OfferedKey extends BaseAgent<ParsedKey> {
     done(undefined, [this.key.publicKey])
   }
 
-  override sign(_key: ParsedKey, data: Buffer, options: SigningRequestOptions | SignCallback, done?: SignCallback): void {
+  override sign(
+    _key: ParsedKey,
+    data: Buffer,
+    options: SigningRequestOptions | SignCallback,
+    done?: SignCallback,
+  ): void {
     if (typeof options === 'function') this.key.sign(data, {}, options)
     else if (done !== undefined) this.key.sign(data, options, done)
   }
@@ -59,12 +67,18 @@ export async function offeredKeys(settings: HostSettings, questions: Questions, 
   const { identityAgent: agent, identitiesOnly } = settings
   const held = agent === null ? [] : await heldKeys(agent)
   // A public key alone, beside its IdentityFile or as one, names a key that only the agent has.
-  const named = (await Promise.all(settings.identityFiles.map((file) => readKeyFile(file.endsWith('.pub') ? file : `${file}.pub`)))).map((text) => text?.toString('latin1') ?? '')
-  const isNamed = ({ publicKey }: HeldKey): boolean => named.some((text) => text.includes(publicKey.toString('base64'))) || files.some((key) => isSame(key, publicKey))
+  const named = (
+    await Promise.all(settings.identityFiles.map((file) => readKeyFile(file.endsWith('.pub') ? file : `${file}.pub`)))
+  ).map((text) => text?.toString('latin1') ?? '')
+  const isNamed = ({ publicKey }: HeldKey): boolean =>
+    named.some((text) => text.includes(publicKey.toString('base64'))) || files.some((key) => isSame(key, publicKey))
   const usable = [...held.filter(isNamed), ...(identitiesOnly ? [] : held.filter((key) => !isNamed(key)))]
   const alone = files.filter((key) => !held.some(({ publicKey }) => isSame(key, publicKey)))
   const keys = [...usable.flatMap((key) => inAgent(agent ?? '', key)), ...alone].slice(0, SSH_LIMITS.keysOfferedMax)
-  return { keys: keys.map((key) => new OfferedKey(key)), onlySsh: usable.map(onlySshHas).find((what) => what !== null) ?? foreign }
+  return {
+    keys: keys.map((key) => new OfferedKey(key)),
+    onlySsh: usable.map(onlySshHas).find((what) => what !== null) ?? foreign,
+  }
 }
 
 const isSame = (key: Key, publicKey: Buffer): boolean => key.publicKey.getPublicSSH().equals(publicKey)
@@ -72,7 +86,15 @@ const isSame = (key: Key, publicKey: Buffer): boolean => key.publicKey.getPublic
 /** Nothing if ssh2 cannot use the key. */
 function inAgent(socket: string, { publicKey, comment }: HeldKey): readonly Key[] {
   const key = parsed(publicKey)
-  return key === null ? [] : [{ name: `${comment || key.type} (agent)`, publicKey: key, sign: (data, options, done) => void new OpenSSHAgent(socket).sign(key, data, options, done) }]
+  return key === null
+    ? []
+    : [
+        {
+          name: `${comment || key.type} (agent)`,
+          publicKey: key,
+          sign: (data, options, done) => void new OpenSSHAgent(socket).sign(key, data, options, done),
+        },
+      ]
 }
 
 function onlySshHas({ publicKey, comment }: HeldKey): string | null {
@@ -95,37 +117,64 @@ const parsed = (content: Buffer): ParsedKey | null => {
 const USUAL_FILE = /[\\/]\.ssh[\\/]id_(rsa|dsa|xmss|ecdsa|ecdsa_sk|ed25519|ed25519_sk)$/
 
 /** Null if there is no private key that can be used; 'foreign' if only the system's `ssh` can read it. */
-async function keyInFile(file: string, host: string, questions: Questions, skipped: Skipped): Promise<Key | 'foreign' | null> {
+async function keyInFile(
+  file: string,
+  host: string,
+  questions: Questions,
+  skipped: Skipped,
+): Promise<Key | 'foreign' | null> {
   if (file.endsWith('.pub')) return null
   const found = await stat(file).catch(() => null)
-  if (found === null) return (USUAL_FILE.test(file) || (await readKeyFile(`${file}.pub`)) !== null || skipped(`${file} does not exist.`, true), null)
+  if (found === null)
+    return (
+      USUAL_FILE.test(file) || (await readKeyFile(`${file}.pub`)) !== null || skipped(`${file} does not exist.`, true),
+      null
+    )
   if (found.size > SSH_LIMITS.keyFileBytesMax) return (skipped(`${file} is too large for a key.`), null)
-  if (process.platform !== 'win32' && (found.mode & 0o077) !== 0) return (skipped(`${file} can be read by others than its owner. Run: chmod 600 ${file}`), null)
+  if (process.platform !== 'win32' && (found.mode & 0o077) !== 0)
+    return (skipped(`${file} can be read by others than its owner. Run: chmod 600 ${file}`), null)
   const content = await readFile(file).catch(() => null)
   if (content === null) return (skipped(`${file} cannot be read.`), null)
   let key = readPrivateKey(content)
-  const open = async (): Promise<ParsedKey | KeyProblem> => (key = key === 'locked' ? await unlocked(content, file, host, questions) : key)
+  const open = async (): Promise<ParsedKey | KeyProblem> =>
+    (key = key === 'locked' ? await unlocked(content, file, host, questions) : key)
   const publicKey = key === 'locked' ? parsed((await readKeyFile(`${file}.pub`)) ?? Buffer.alloc(0)) : null
   const shown = publicKey ?? (await open())
-  if (typeof shown === 'string') return (skipped(`${file} could not be opened: ${PROBLEMS[shown]}.`), shown === 'foreign' ? shown : null)
+  if (typeof shown === 'string')
+    return (skipped(`${file} could not be opened: ${PROBLEMS[shown]}.`), shown === 'foreign' ? shown : null)
   return {
-    name: file, publicKey: shown,
-    sign: (data, { hash }, done) => void open().then((opened) => {
-      if (typeof opened === 'string') return done(new Error(PROBLEMS[opened]))
-      const signature: unknown = opened.sign(data, hash)
-      if (Buffer.isBuffer(signature)) done(null, signature)
-      else done(new Error('it holds no private key'))
-    }, done),
+    name: file,
+    publicKey: shown,
+    sign: (data, { hash }, done) =>
+      void open().then((opened) => {
+        if (typeof opened === 'string') return done(new Error(PROBLEMS[opened]))
+        const signature: unknown = opened.sign(data, hash)
+        if (Buffer.isBuffer(signature)) done(null, signature)
+        else done(new Error('it holds no private key'))
+      }, done),
   }
 }
 
 const PROBLEMS: Readonly<Record<KeyProblem, string>> = {
-  locked: 'its passphrase was not given', foreign: "only the system's ssh reads its format", 'no-key': 'it holds no key',
+  locked: 'its passphrase was not given',
+  foreign: "only the system's ssh reads its format",
+  'no-key': 'it holds no key',
 }
 
-async function unlocked(content: Buffer, file: string, host: string, questions: Questions): Promise<ParsedKey | KeyProblem> {
+async function unlocked(
+  content: Buffer,
+  file: string,
+  host: string,
+  questions: Questions,
+): Promise<ParsedKey | KeyProblem> {
   for (let tries = 0; tries < SSH_LIMITS.secretTriesMax; tries += 1) {
-    const passphrase = await questions.secret({ kind: 'passphrase', host, text: file, isVisible: false, isRepeated: tries > 0 })
+    const passphrase = await questions.secret({
+      kind: 'passphrase',
+      host,
+      text: file,
+      isVisible: false,
+      isRepeated: tries > 0,
+    })
     if (passphrase === null) break
     const key = readPrivateKey(content, passphrase)
     if (key !== 'locked') return key

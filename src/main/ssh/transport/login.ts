@@ -19,11 +19,22 @@ export interface LoginOptions {
   readonly waiting: (isAsked: boolean) => void
 }
 
-export function loginHandler({ settings, questions, methodsLeft, onlySsh, trying, skipped, waiting }: LoginOptions): AuthHandlerMiddleware {
+export function loginHandler({
+  settings,
+  questions,
+  methodsLeft,
+  onlySsh,
+  trying,
+  skipped,
+  waiting,
+}: LoginOptions): AuthHandlerMiddleware {
   const { user: username, name: host } = settings
   let offer: Offer | null = null
   let offered = 0
-  const triesLeft = { 'keyboard-interactive': SSH_LIMITS.secretTriesMax as number, password: SSH_LIMITS.secretTriesMax as number }
+  const triesLeft = {
+    'keyboard-interactive': SSH_LIMITS.secretTriesMax as number,
+    password: SSH_LIMITS.secretTriesMax as number,
+  }
   /** A question was left without an answer: this login asks nothing more. */
   let isRefused = false
   const asked: Questions = {
@@ -40,11 +51,26 @@ export function loginHandler({ settings, questions, methodsLeft, onlySsh, trying
       }
     },
   }
-  const prompt = (_name: string, instructions: string, _language: string, prompts: Prompt[], answer: (answers: string[]) => void): void => {
+  const prompt = (
+    _name: string,
+    instructions: string,
+    _language: string,
+    prompts: Prompt[],
+    answer: (answers: string[]) => void,
+  ): void => {
     void (async () => {
       const answers: string[] = []
       const isRepeated = triesLeft['keyboard-interactive'] < SSH_LIMITS.secretTriesMax - 1
-      for (const each of prompts) answers.push((await asked.secret({ kind: 'answer', host, text: `${instructions}\n${each.prompt}`.trim(), isVisible: each.echo === true, isRepeated })) ?? '')
+      for (const each of prompts)
+        answers.push(
+          (await asked.secret({
+            kind: 'answer',
+            host,
+            text: `${instructions}\n${each.prompt}`.trim(),
+            isVisible: each.echo === true,
+            isRepeated,
+          })) ?? '',
+        )
       answer(answers)
     })()
   }
@@ -57,9 +83,16 @@ export function loginHandler({ settings, questions, methodsLeft, onlySsh, trying
       if (offer.onlySsh !== null && onlySsh(offer.onlySsh)) return null
     }
     if (isRefused) return null
-    if (taken.includes('keyboard-interactive') && triesLeft['keyboard-interactive']-- > 0) return (trying('questions of the server'), { type: 'keyboard-interactive', username, prompt })
+    if (taken.includes('keyboard-interactive') && triesLeft['keyboard-interactive']-- > 0)
+      return (trying('questions of the server'), { type: 'keyboard-interactive', username, prompt })
     if (taken.includes('password') && triesLeft.password-- > 0) {
-      const password = await asked.secret({ kind: 'password', host, text: `${username}@${settings.address}`, isVisible: false, isRepeated: triesLeft.password < SSH_LIMITS.secretTriesMax - 1 })
+      const password = await asked.secret({
+        kind: 'password',
+        host,
+        text: `${username}@${settings.address}`,
+        isVisible: false,
+        isRepeated: triesLeft.password < SSH_LIMITS.secretTriesMax - 1,
+      })
       if (password !== null) return (trying('password'), { type: 'password', username, password })
     }
     return null
@@ -68,10 +101,15 @@ export function loginHandler({ settings, questions, methodsLeft, onlySsh, trying
     const taken = methodsLeft()
     // The first call asks the server what it takes.
     if (taken === null) return callback({ type: 'none', username })
-    next(taken).catch(() => null).then((method) => {
-      if (method !== null) return callback(method)
-      trying(null)
-      callback(false as unknown as Parameters<NextAuthHandler>[0])
-    }, () => undefined)
+    next(taken)
+      .catch(() => null)
+      .then(
+        (method) => {
+          if (method !== null) return callback(method)
+          trying(null)
+          callback(false as unknown as Parameters<NextAuthHandler>[0])
+        },
+        () => undefined,
+      )
   }
 }

@@ -11,13 +11,16 @@ const KEYS = {
   rsa: generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey,
   ec: generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey,
 }
-const pkcs8 = (key: KeyObject, passphrase?: string) => key.export({ type: 'pkcs8', format: 'pem', ...(passphrase && { cipher: 'aes-128-cbc', passphrase }) })
+const pkcs8 = (key: KeyObject, passphrase?: string) =>
+  key.export({ type: 'pkcs8', format: 'pem', ...(passphrase && { cipher: 'aes-128-cbc', passphrase }) })
 
 /** Lets in whoever signs with the key that they show. */
 function login(context: AuthContext): void {
   if (context.method !== 'publickey') return context.reject(['publickey'])
   const { key, blob, signature, hashAlgo } = context
-  const isRight = signature === undefined || (ssh2.utils.parseKey(key.data) as ParsedKey).verify(blob ?? '', signature, hashAlgo) === true
+  const isRight =
+    signature === undefined ||
+    (ssh2.utils.parseKey(key.data) as ParsedKey).verify(blob ?? '', signature, hashAlgo) === true
   return isRight ? context.accept() : context.reject(['publickey'])
 }
 
@@ -28,10 +31,19 @@ async function withKey(content: string | Buffer) {
   return { settings, file }
 }
 
-it.each([['rsa', undefined], ['ec', undefined], ['rsa', 'open sesame']] as const)('a PKCS#8 key of type %s logs in (passphrase: %s)', async (type, passphrase) => {
+it.each([
+  ['rsa', undefined],
+  ['ec', undefined],
+  ['rsa', 'open sesame'],
+] as const)('a PKCS#8 key of type %s logs in (passphrase: %s)', async (type, passphrase) => {
   const { settings } = await withKey(pkcs8(KEYS[type], passphrase))
-  const secret = vi.fn(async ({ isRepeated }: { readonly isRepeated: boolean }) => (isRepeated ? 'open sesame' : 'wrong'))
-  expect(await openTestNetwork(settings, { secret }).network.connect('db1')).toMatchObject({ ok: true, value: { transport: 'ssh2' } })
+  const secret = vi.fn(async ({ isRepeated }: { readonly isRepeated: boolean }) =>
+    isRepeated ? 'open sesame' : 'wrong',
+  )
+  expect(await openTestNetwork(settings, { secret }).network.connect('db1')).toMatchObject({
+    ok: true,
+    value: { transport: 'ssh2' },
+  })
   expect(secret).toHaveBeenCalledTimes(passphrase === undefined ? 0 : 2)
 })
 
@@ -41,7 +53,10 @@ it.each([
 ])('%s, and no passphrase is asked for', async (_what, content, isForeign) => {
   const { settings, file } = await withKey(content)
   const secret = vi.fn(async () => null)
-  expect(await offeredKeys(settings, { ...NOBODY, secret }, () => undefined)).toEqual({ keys: [], onlySsh: isForeign ? `the format of the key ${file}` : null })
+  expect(await offeredKeys(settings, { ...NOBODY, secret }, () => undefined)).toEqual({
+    keys: [],
+    onlySsh: isForeign ? `the format of the key ${file}` : null,
+  })
   expect(secret).not.toHaveBeenCalled()
 })
 
@@ -51,6 +66,10 @@ it('a key that could not sign is not blamed on the server', async () => {
   writeFileSync(`${file}.pub`, key.public)
   const { network, steps } = openTestNetwork(settings)
   const reached = await network.connect('db1')
-  expect(reached).toMatchObject({ error: { message: `No key could be used to log in to db1 as ops. The key ${file} could not sign: its passphrase was not given.` } })
+  expect(reached).toMatchObject({
+    error: {
+      message: `No key could be used to log in to db1 as ops. The key ${file} could not sign: its passphrase was not given.`,
+    },
+  })
   expect(JSON.stringify([reached, steps])).not.toMatch(/did not accept|authorized_keys/)
 })

@@ -2,7 +2,9 @@
 import { createPrivateKey } from 'node:crypto'
 import ssh2, { type ParsedKey } from 'ssh2'
 
-/** `locked`: a passphrase is missing or wrong. `foreign`: a private key that only the system's `ssh` may be able to use. */
+/**
+ * `locked`: a passphrase is missing or wrong. `foreign`: a private key that only the system's `ssh` may be able to use.
+ */
 export type KeyProblem = 'locked' | 'foreign' | 'no-key'
 
 /** The traditional PEM types that ssh2 reads, by the type of the key. */

@@ -14,34 +14,52 @@ const HOUR_MS = 60 * 60_000
 
 vi.mock('../limits', async (original) => {
   const { SSH_LIMITS } = await original<typeof Limits>()
-  return { SSH_LIMITS: { ...SSH_LIMITS, ...(process.env['REKEY_MEBIBYTES'] === undefined && { rekeyEveryBytes: 256 * 1024 }), rekeyLookEveryMs: 1 } }
+  return {
+    SSH_LIMITS: {
+      ...SSH_LIMITS,
+      ...(process.env['REKEY_MEBIBYTES'] === undefined && { rekeyEveryBytes: 256 * 1024 }),
+      rekeyLookEveryMs: 1,
+    },
+  }
 })
 
 /** Answers with the hash of what it got. */
 function hashing(client: Connection): void {
-  client.on('session', (accept) => accept().on('exec', (begin) => {
-    const stream = begin()
-    const hash = createHash('sha256')
-    let isScript = true
-    stream.on('data', (data: Buffer) => {
-      // The first line is the script.
-      hash.update(isScript ? data.subarray(data.indexOf('\n') + 1) : data)
-      isScript = false
-    }).on('end', () => void stream.end(hash.digest('hex')))
-  }))
+  client.on('session', (accept) =>
+    accept().on('exec', (begin) => {
+      const stream = begin()
+      const hash = createHash('sha256')
+      let isScript = true
+      stream
+        .on('data', (data: Buffer) => {
+          // The first line is the script.
+          hash.update(isScript ? data.subarray(data.indexOf('\n') + 1) : data)
+          isScript = false
+        })
+        .on('end', () => void stream.end(hash.digest('hex')))
+    }),
+  )
 }
 
-it('session keys are renewed while data is sent, and nothing of it is lost', { timeout: 60_000 + 100 * UPLOAD.length }, async () => {
-  let renewed = 0
-  const { settings } = await startTestServer({ connected: (client) => {
-    client.on('rekey', () => void (renewed += 1))
-    hashing(client)
-  } })
-  const { stream } = value(await value(await openTestNetwork(settings).network.connect('db1')).run('sha256sum'))
-  Readable.from(UPLOAD).pipe(stream)
-  expect(await text(stream)).toBe(UPLOAD.reduce((hash, piece) => hash.update(piece), createHash('sha256')).digest('hex'))
-  expect(renewed).toBeGreaterThan(2)
-})
+it(
+  'session keys are renewed while data is sent, and nothing of it is lost',
+  { timeout: 60_000 + 100 * UPLOAD.length },
+  async () => {
+    let renewed = 0
+    const { settings } = await startTestServer({
+      connected: (client) => {
+        client.on('rekey', () => void (renewed += 1))
+        hashing(client)
+      },
+    })
+    const { stream } = value(await value(await openTestNetwork(settings).network.connect('db1')).run('sha256sum'))
+    Readable.from(UPLOAD).pipe(stream)
+    expect(await text(stream)).toBe(
+      UPLOAD.reduce((hash, piece) => hash.update(piece), createHash('sha256')).digest('hex'),
+    )
+    expect(renewed).toBeGreaterThan(2)
+  },
+)
 
 it('session keys are renewed after an hour without data', async () => {
   vi.useFakeTimers({ toFake: ['performance'] })

@@ -1,6 +1,6 @@
 /**
- * What the package ssh2 (1.17) has inside and shows nobody. A key that is accepted as the first of two factors goes unnoticed there: the login handler
- * hears what the server took before. `Client.rekey()` is documented and missing.
+ * What the package ssh2 (1.17) has inside and shows nobody. A key that is accepted as the first of two factors goes
+ * unnoticed there: the login handler hears what the server took before. `Client.rekey()` is documented and missing.
  */
 import type { Client } from 'ssh2'
 
@@ -17,8 +17,14 @@ interface Inside {
 
 const inside = (client: Client): Inside['_protocol'] => (client as unknown as Inside)._protocol
 
-/** Calls the listener for each login that is not all the server wants, before ssh2 tries the next. `isPartial`: it was right, and one more is asked for. */
-export function onLoginAnswer(client: Client, listener: (methodsLeft: readonly string[], isPartial: boolean) => void): void {
+/**
+ * Calls the listener for each login that is not all the server wants, before ssh2 tries the next. `isPartial`: it was
+ * right, and one more is asked for.
+ */
+export function onLoginAnswer(
+  client: Client,
+  listener: (methodsLeft: readonly string[], isPartial: boolean) => void,
+): void {
   const handlers = inside(client)?._handlers
   if (handlers === undefined) return
   const { USERAUTH_FAILURE: goOn } = handlers
@@ -28,7 +34,10 @@ export function onLoginAnswer(client: Client, listener: (methodsLeft: readonly s
   }
 }
 
-/** Calls the listener after each request of the server. ssh2 answers them all, and keeps the answers for as long as the server does not read. */
+/**
+ * Calls the listener after each request of the server. ssh2 answers them all, and keeps the answers for as long as the
+ * server does not read.
+ */
 export function onRequest(client: Client, listener: () => void): void {
   const handlers = inside(client)?._handlers
   if (handlers === undefined) return
@@ -41,7 +50,10 @@ export function onRequest(client: Client, listener: () => void): void {
   }
 }
 
-/** Calls the listener with the length of what is sent, from the first session keys on. The stream below may be a tunnel, which counts nothing. */
+/**
+ * Calls the listener with the length of what is sent, from the first session keys on. The stream below may be a tunnel,
+ * which counts nothing.
+ */
 export function onSent(client: Client, listener: (bytes: number) => void): void {
   const protocol = inside(client)
   if (protocol === undefined) return
@@ -53,9 +65,10 @@ export function onSent(client: Client, listener: (bytes: number) => void): void 
 }
 
 /** Sends a keepalive request. Any reply will do, also a refusal. */
-export const ping = (client: Client): Promise<boolean> => new Promise((resolve) => {
-  ;(client as unknown as Inside)._callbacks?.push((outcome) => resolve(!(outcome instanceof Error)))
-  inside(client)?.ping()
-})
+export const ping = (client: Client): Promise<boolean> =>
+  new Promise((resolve) => {
+    ;(client as unknown as Inside)._callbacks?.push((outcome) => resolve(!(outcome instanceof Error)))
+    inside(client)?.ping()
+  })
 
 export const renewKeys = (client: Client): void => inside(client)?.rekey()

@@ -11,7 +11,20 @@ import type { HostTrust } from '../trust'
 import { agreedOn, OFFERED } from './algorithms'
 import { ChannelStream } from './channel-stream'
 import { Ending } from './ending'
-import { broken, ended, flooded, loginRejected, noChannel, noCommonAlgorithm, noSsh, nothingThere, notSigned, partlyIn, silent, unanswered } from './failures'
+import {
+  broken,
+  ended,
+  flooded,
+  loginRejected,
+  noChannel,
+  noCommonAlgorithm,
+  noSsh,
+  nothingThere,
+  notSigned,
+  partlyIn,
+  silent,
+  unanswered,
+} from './failures'
 import { loginHandler } from './login'
 import { isSilent } from './silence'
 import { onLoginAnswer, onRequest, onSent, ping, renewKeys } from './ssh2-inside'
@@ -69,22 +82,40 @@ class Hop {
     this.expectWithin(SSH_LIMITS.handshakeTimeoutMs)
     stream.on('data', this.countHandshake)
     this.client
-      .on('handshake', ({ kex, serverHostKey: hostKey, cs: { cipher, mac } }) => this.shookHands(agreedOn({ kex, hostKey, cipher, mac })))
+      .on('handshake', ({ kex, serverHostKey: hostKey, cs: { cipher, mac } }) =>
+        this.shookHands(agreedOn({ kex, hostKey, cipher, mac })),
+      )
       .on('ready', () => this.opened())
-      // ssh2 has asked for a signature by each of them, and leaves out those without. A server may tell them again and again.
-      .once('hostkeys', (keys: readonly ParsedKey[]) => void (this.key !== null && options.furtherKeys(this.key, keys.map((each) => each.getPublicSSH()))))
+      // ssh2 has asked for a signature by each of them, and leaves out those without. A server may tell them again and
+      // again.
+      .once(
+        'hostkeys',
+        (keys: readonly ParsedKey[]) =>
+          void (
+            this.key !== null &&
+            options.furtherKeys(
+              this.key,
+              keys.map((each) => each.getPublicSSH()),
+            )
+          ),
+      )
       .on('error', (error) => this.failed(error))
       // A host that dies behind a jump host only ends its half of the tunnel.
       .on('end', () => void stream.destroy())
       .on('close', () => this.end(this.refusal ?? ended(settings)))
       .connect({
-        sock: stream, username: settings.user, readyTimeout: 0,
-        keepaliveInterval: SSH_LIMITS.keepaliveEveryMs, keepaliveCountMax: SSH_LIMITS.keepalivesMissedMax,
+        sock: stream,
+        username: settings.user,
+        readyTimeout: 0,
+        keepaliveInterval: SSH_LIMITS.keepaliveEveryMs,
+        keepaliveCountMax: SSH_LIMITS.keepalivesMissedMax,
         algorithms: { ...OFFERED, serverHostKey: [...trust.algorithms] },
-        // ssh2 takes every answer but `false` for a yes. So the verdict is a boolean that is there at once: a new key is asked about before the next try.
+        // ssh2 takes every answer but `false` for a yes. So the verdict is a boolean that is there at once: a new key
+        // is asked about before the next try.
         hostVerifier: (key: Buffer): boolean => this.isRight(key),
         authHandler: loginHandler({
-          settings, questions: options.questions,
+          settings,
+          questions: options.questions,
           onlySsh: (what) => this.handOn(what),
           methodsLeft: () => this.methodsLeft,
           trying: (what) => this.trying(what),
@@ -101,7 +132,12 @@ class Hop {
 
   private readonly countHandshake = (data: Buffer): void => {
     this.handshakeBytes += data.length
-    if (this.handshakeBytes > SSH_LIMITS.handshakeBytesMax) this.give({ code: 'no-ssh', message: `${this.options.settings.name} sent more than ${SSH_LIMITS.handshakeBytesMax} bytes before its key.`, hint: 'Check that an SSH server listens on this address and port.' })
+    if (this.handshakeBytes > SSH_LIMITS.handshakeBytesMax)
+      this.give({
+        code: 'no-ssh',
+        message: `${this.options.settings.name} sent more than ${SSH_LIMITS.handshakeBytesMax} bytes before its key.`,
+        hint: 'Check that an SSH server listens on this address and port.',
+      })
   }
 
   /** Returns false if there is nobody to hand the host on to. */
@@ -152,7 +188,13 @@ class Hop {
       this.done('login', partlyIn(this.attempt))
     } else if (this.attempt !== null) {
       this.attempts.rejected.push(this.attempt)
-      this.options.tell({ step: 'login', ok: false, code: null, text: `The server did not accept: ${this.attempt}.`, hint: null })
+      this.options.tell({
+        step: 'login',
+        ok: false,
+        code: null,
+        text: `The server did not accept: ${this.attempt}.`,
+        hint: null,
+      })
     }
     this.attempt = what
     this.expectWithin(SSH_LIMITS.loginTimeoutMs)
@@ -160,7 +202,10 @@ class Hop {
 
   private opened(): void {
     clearTimeout(this.deadline)
-    this.done('login', `Logged in as ${this.options.settings.user}${this.attempt === null ? '' : ` with ${this.attempt}`}.`)
+    this.done(
+      'login',
+      `Logged in as ${this.options.settings.user}${this.attempt === null ? '' : ` with ${this.attempt}`}.`,
+    )
     this.stage = 'open'
     const rekeying = this.renewKeys()
     this.ending.on(() => clearInterval(rekeying))
@@ -213,7 +258,11 @@ class Hop {
   private end(why: Failure<ReachCode>): void {
     if (this.ending.why !== null) return
     clearTimeout(this.deadline)
-    const failed = stepOf(why.code.startsWith('host-') ? 'host-key' : this.stage === 'open' ? 'channel' : this.stage, { ok: false, error: why }, '')
+    const failed = stepOf(
+      why.code.startsWith('host-') ? 'host-key' : this.stage === 'open' ? 'channel' : this.stage,
+      { ok: false, error: why },
+      '',
+    )
     if (this.stage !== 'open') this.options.tell(this.isHandedOn ? { ...failed, code: null, hint: null } : failed)
     this.ending.tell(why)
     this.settle({ ok: false, error: why })
@@ -240,7 +289,9 @@ class Hop {
     if (!opened.ok) return opened
     const stream = new ChannelStream(opened.value, this.flooded)
     let complaints = ''
-    opened.value.stderr.setEncoding('utf8').on('data', (text: string) => void (complaints = (complaints + text).slice(-SSH_LIMITS.complaintsCharactersMax)))
+    opened.value.stderr
+      .setEncoding('utf8')
+      .on('data', (text: string) => void (complaints = (complaints + text).slice(-SSH_LIMITS.complaintsCharactersMax)))
     stream.write(scriptLine(script))
     return ok({ stream, complaints: () => complaints })
   }
@@ -252,14 +303,18 @@ class Hop {
         isNotThere = error?.reason === SSH_OPEN_CONNECT_FAILED
         done(error, stream)
       }
-      return 'path' in to ? this.client.openssh_forwardOutStreamLocal(to.path, answer) : this.client.forwardOut('127.0.0.1', 0, to.host, to.port, answer)
+      return 'path' in to
+        ? this.client.openssh_forwardOutStreamLocal(to.path, answer)
+        : this.client.forwardOut('127.0.0.1', 0, to.host, to.port, answer)
     })
     if (opened.ok) return ok(new ChannelStream(opened.value, this.flooded))
     return isNotThere ? { ok: false, error: nothingThere(this.options.settings, opened.error.message) } : opened
   }
 
   /** What comes too late is closed again. */
-  private channel<Stream extends Duplex>(open: (done: (error: Error | undefined, stream: Stream) => void) => unknown): Promise<Result<Stream, ReachCode>> {
+  private channel<Stream extends Duplex>(
+    open: (done: (error: Error | undefined, stream: Stream) => void) => unknown,
+  ): Promise<Result<Stream, ReachCode>> {
     const { settings } = this.options
     return new Promise((resolve) => {
       const lost = (why: Failure<ReachCode>): void => settle({ ok: false, error: why })
@@ -268,8 +323,12 @@ class Hop {
         this.ending.off(lost)
         resolve(opened)
       }
-      const refused = (why: string): void => settle({ ok: false, error: noChannel(settings, why.replace('(SSH) Channel open failure: ', '')) })
-      const timer = setTimeout(() => lost(unanswered(settings, SSH_LIMITS.channelTimeoutMs, 'channel')), SSH_LIMITS.channelTimeoutMs)
+      const refused = (why: string): void =>
+        settle({ ok: false, error: noChannel(settings, why.replace('(SSH) Channel open failure: ', '')) })
+      const timer = setTimeout(
+        () => lost(unanswered(settings, SSH_LIMITS.channelTimeoutMs, 'channel')),
+        SSH_LIMITS.channelTimeoutMs,
+      )
       this.ending.on(lost)
       try {
         open((error, stream) => {

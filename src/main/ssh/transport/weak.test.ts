@@ -1,4 +1,7 @@
-/** Servers that offer one weak algorithm and no other of its kind. ssh2 refuses each, so the system's `ssh` is tried too. */
+/**
+ * Servers that offer one weak algorithm and no other of its kind. ssh2 refuses each, so the system's `ssh` is tried
+ * too.
+ */
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
@@ -8,20 +11,44 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { value } from '../../../../test/integration/support/console'
 import { temporaryFolder } from '../../../../test/integration/support/folders'
 import { openWay } from '../../../../test/integration/support/ssh-hosts'
-import { configOf, field, makeKey, openTestNetwork, settingsOf, startTestServer } from '../../../../test/integration/support/ssh-server'
+import {
+  configOf,
+  field,
+  makeKey,
+  openTestNetwork,
+  settingsOf,
+  startTestServer,
+} from '../../../../test/integration/support/ssh-server'
 import { Log } from './system/log'
 
 const hasSsh = process.platform !== 'win32' && spawnSync('ssh', ['-V']).status === 0
-const GOOD = { kex: 'curve25519-sha256', hostKey: 'ssh-ed25519', cipher: 'aes128-ctr', mac: 'hmac-sha2-256', compression: 'none' }
+const GOOD = {
+  kex: 'curve25519-sha256',
+  hostKey: 'ssh-ed25519',
+  cipher: 'aes128-ctr',
+  mac: 'hmac-sha2-256',
+  compression: 'none',
+}
 const CHACHA = 'chacha20-poly1305@openssh.com'
 const KEXINIT = 20
 
 /** Returns the port of a server that sends its offer (RFC 4253, section 7.1) and nothing more. */
 async function offering({ kex, hostKey, cipher, mac, compression }: typeof GOOD): Promise<number> {
-  const offer = Buffer.concat([Buffer.from([KEXINIT]), Buffer.alloc(16), ...[kex, hostKey, cipher, cipher, mac, mac, compression, compression, '', ''].map(field), Buffer.alloc(5)])
+  const offer = Buffer.concat([
+    Buffer.from([KEXINIT]),
+    Buffer.alloc(16),
+    ...[kex, hostKey, cipher, cipher, mac, mac, compression, compression, '', ''].map(field),
+    Buffer.alloc(5),
+  ])
   const padding = 16 - ((offer.length + 5) % 8)
   const packet = field(Buffer.concat([Buffer.from([padding]), offer, Buffer.alloc(padding)]))
-  const server = createServer((socket) => void socket.on('error', () => undefined).resume().write(Buffer.concat([Buffer.from('SSH-2.0-Old\r\n'), packet])))
+  const server = createServer(
+    (socket) =>
+      void socket
+        .on('error', () => undefined)
+        .resume()
+        .write(Buffer.concat([Buffer.from('SSH-2.0-Old\r\n'), packet])),
+  )
   onTestFinished(() => void server.close())
   await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve))
   return (server.address() as AddressInfo).port
@@ -29,11 +56,27 @@ async function offering({ kex, hostKey, cipher, mac, compression }: typeof GOOD)
 
 describe.skipIf(!hasSsh)('with both transports', () => {
   it.each([
-    ['kex', 'diffie-hellman-group1-sha1'], ['kex', 'diffie-hellman-group14-sha1'], ['kex', 'diffie-hellman-group-exchange-sha1'], ['hostKey', 'ssh-rsa'], ['hostKey', 'ssh-dss'],
-    ['cipher', 'aes256-cbc'], ['cipher', '3des-cbc'], ['cipher', 'arcfour'], ['mac', 'hmac-sha1'], ['mac', 'hmac-sha1-etm@openssh.com'], ['mac', 'hmac-md5'], ['compression', 'zlib'],
+    ['kex', 'diffie-hellman-group1-sha1'],
+    ['kex', 'diffie-hellman-group14-sha1'],
+    ['kex', 'diffie-hellman-group-exchange-sha1'],
+    ['hostKey', 'ssh-rsa'],
+    ['hostKey', 'ssh-dss'],
+    ['cipher', 'aes256-cbc'],
+    ['cipher', '3des-cbc'],
+    ['cipher', 'arcfour'],
+    ['mac', 'hmac-sha1'],
+    ['mac', 'hmac-sha1-etm@openssh.com'],
+    ['mac', 'hmac-md5'],
+    ['compression', 'zlib'],
   ])('the %s %s is refused by its name', async (part, name) => {
-    const settings = settingsOf(await offering({ ...GOOD, [part]: name }), '/dev/null', path.join(temporaryFolder(), 'none'))
-    expect(await openWay(configOf(settings)).network.connect('db1')).toMatchObject({ error: { code: 'no-common-algorithm', message: expect.stringContaining(name) as string } })
+    const settings = settingsOf(
+      await offering({ ...GOOD, [part]: name }),
+      '/dev/null',
+      path.join(temporaryFolder(), 'none'),
+    )
+    expect(await openWay(configOf(settings)).network.connect('db1')).toMatchObject({
+      error: { code: 'no-common-algorithm', message: expect.stringContaining(name) as string },
+    })
   })
 
   it('a weak algorithm that the configuration names is used, and shown as weak', async () => {
@@ -43,7 +86,10 @@ describe.skipIf(!hasSsh)('with both transports', () => {
     expect(steps.map(({ text }) => text)).toContain('Weak, but your ssh allows it: hmac-sha1.')
   })
 
-  it.each([['ssh2', ''], ['ssh', 'BindAddress 127.0.0.1']])('%s avoids the ciphers that Terrapin attacks', async (transport, line) => {
+  it.each([
+    ['ssh2', ''],
+    ['ssh', 'BindAddress 127.0.0.1'],
+  ])('%s avoids the ciphers that Terrapin attacks', async (transport, line) => {
     const { settings } = await startTestServer({ algorithms: { cipher: [CHACHA, 'aes128-cbc', 'aes128-ctr'] } })
     const { network, steps } = openWay(configOf(settings, line))
     expect(value(await network.connect('db1')).transport).toBe(transport)
@@ -54,7 +100,12 @@ describe.skipIf(!hasSsh)('with both transports', () => {
 it('ChaCha20 is refused unless the key exchange is strict', () => {
   const refusalAfter = (...lines: readonly string[]) => {
     const log = new Log({ settings: settingsOf(22, '', ''), find: () => undefined, tell: () => undefined })
-    for (const line of [`kex: client->server cipher: ${CHACHA} MAC: <implicit> compression: none`, ...lines, 'SSH2_MSG_NEWKEYS sent']) log.hear(`debug1: ${line}`)
+    for (const line of [
+      `kex: client->server cipher: ${CHACHA} MAC: <implicit> compression: none`,
+      ...lines,
+      'SSH2_MSG_NEWKEYS sent',
+    ])
+      log.hear(`debug1: ${line}`)
     return log.tooWeak
   }
   expect(refusalAfter()?.message).toContain(CHACHA)

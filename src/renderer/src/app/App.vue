@@ -1,7 +1,16 @@
 <script setup lang="ts">
 /** Gives the whole window its words, theme and language, and the frame around every page. */
 import { computed, provide, shallowRef, watch } from 'vue'
-import { learnRules, sentencesOf, useEngines, useFailure, useSystem, useTheme, useToasts, type Toast } from '../composables'
+import {
+  learnRules,
+  sentencesOf,
+  useEngines,
+  useFailure,
+  useSystem,
+  useTheme,
+  useToasts,
+  type Toast,
+} from '../composables'
 import { Toasts, UI_WORDS, UiRoot, type ToastMessage } from '../ui'
 import { recall, recalled } from './appearance'
 import { setLanguage, systemLanguage, uiWords, type AppI18n } from './i18n'

@@ -24,7 +24,11 @@ describe('the window', () => {
     await router.push(path)
     const i18n = createAppI18n()
     const provideAll = { install: (app: VueApp) => provideConsole(app, client) }
-    wrapper = mount(App, { props: { i18n }, attachTo: document.body, global: { plugins: [provideAll, createPinia(), i18n as unknown as Plugin, router] } })
+    wrapper = mount(App, {
+      props: { i18n },
+      attachTo: document.body,
+      global: { plugins: [provideAll, createPinia(), i18n as unknown as Plugin, router] },
+    })
     await pass(1_000)
   }
   async function pass(ms: number): Promise<void> {
@@ -37,7 +41,8 @@ describe('the window', () => {
     await vi.advanceTimersByTimeAsync(20)
     await flushPromises()
   }
-  const press = (key: string, held: KeyboardEventInit = {}): boolean => document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true, cancelable: true, ...held }))
+  const press = (key: string, held: KeyboardEventInit = {}): boolean =>
+    document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true, cancelable: true, ...held }))
   beforeEach(() => void vi.useFakeTimers())
   afterEach(() => {
     wrapper.unmount()
@@ -54,7 +59,9 @@ describe('the window', () => {
     await wrapper.find('form').trigger('submit')
     await pass(4_000)
     expect(router.currentRoute.value.name).toBe('topology')
-    expect(wrapper.find('header .state').text()).toMatch(/Writes go on\. n\d leads .*\(term 1\)\. 3 of 3 voters agree; can lose 1\.$/)
+    expect(wrapper.find('header .state').text()).toMatch(
+      /Writes go on\. n\d leads .*\(term 1\)\. 3 of 3 voters agree; can lose 1\.$/,
+    )
     expect(document.title).toBe(`Local cluster: ${wrapper.find('header .state > :last-child').text()} · Quorate`)
   })
 
@@ -66,9 +73,20 @@ describe('the window', () => {
     expect(wrapper.find('.cells .need').text()).toBe('2 need you')
     await wrapper.find('.board').trigger('pointermove')
     void client.call('sandbox.node', { clusterId: 'local', nodeId: 'n3', action: 'kill' })
-    void client.call('silences.add', { clusterId: 'billing', members: [], rule: null, reason: 'Moving', fromMs: null, untilMs: Date.now() + 60_000 })
+    void client.call('silences.add', {
+      clusterId: 'billing',
+      members: [],
+      rule: null,
+      reason: 'Moving',
+      fromMs: null,
+      untilMs: Date.now() + 60_000,
+    })
     await pass(4_000)
-    expect([names()[0], wrapper.find('.changed').text(), wrapper.find('.cells .need').text()]).toEqual(['billing-ledger', '2 changed', '2 need you'])
+    expect([names()[0], wrapper.find('.changed').text(), wrapper.find('.cells .need').text()]).toEqual([
+      'billing-ledger',
+      '2 changed',
+      '2 need you',
+    ])
     await wrapper.find('.board').trigger('pointerleave')
     expect(names()).toEqual(['Local cluster', 'sessions', 'billing-ledger', 'orders-etcd'])
   })
@@ -125,7 +143,14 @@ describe('the window', () => {
   it('keeps an error of one page from blanking the window', async () => {
     await open('one')
     const silenced = vi.spyOn(console, 'error').mockImplementation(() => undefined)
-    router.addRoute({ path: '/broken', component: { render: () => { throw new Error('it broke') } } })
+    router.addRoute({
+      path: '/broken',
+      component: {
+        render: () => {
+          throw new Error('it broke')
+        },
+      },
+    })
     await router.push('/broken')
     await pass(500)
     expect(wrapper.find('[role=alert]').text()).toContain('This page ran into an error')

@@ -23,10 +23,11 @@ function nonceOfPage(): string | undefined {
 const FRAME_WAIT_MS_MAX = 100
 
 /** The window opens with its first frame, which need not wait until the whole page is built. */
-const afterFrame = (): Promise<void> => new Promise((resolve) => {
-  requestAnimationFrame(() => setTimeout(resolve))
-  setTimeout(resolve, FRAME_WAIT_MS_MAX)
-})
+const afterFrame = (): Promise<void> =>
+  new Promise((resolve) => {
+    requestAnimationFrame(() => setTimeout(resolve))
+    setTimeout(resolve, FRAME_WAIT_MS_MAX)
+  })
 
 async function start(): Promise<void> {
   const { theme, language } = recalled()
@@ -34,16 +35,25 @@ async function start(): Promise<void> {
   const desktop = desktopApi()
   if (desktop) await afterFrame()
   const i18n = createAppI18n()
-  const [client] = await Promise.all([connectConsole(), setLanguage(i18n, language === 'system' ? systemLanguage() : language)])
+  const [client] = await Promise.all([
+    connectConsole(),
+    setLanguage(i18n, language === 'system' ? systemLanguage() : language),
+  ])
   const router = createAppRouter()
   const app = createApp(App, { nonce: nonceOfPage(), i18n })
   provideConsole(app, client)
-  app.use(createPinia()).use(i18n as unknown as Plugin).use(router)
+  app
+    .use(createPinia())
+    .use(i18n as unknown as Plugin)
+    .use(router)
   reportErrors(app)
   app.mount('#app')
   const show = (clusterId: string, incident: string | null): void => {
     useTime().goLive()
-    void router.push({ params: { clusterId }, ...(incident === null ? { name: 'topology' } : { name: 'alerts', query: { incident } }) })
+    void router.push({
+      params: { clusterId },
+      ...(incident === null ? { name: 'topology' } : { name: 'alerts', query: { incident } }),
+    })
   }
   if (desktop) desktop.onShowCluster(show)
   else notifyInBrowser(client, show)

@@ -29,7 +29,9 @@ const routes: RouteRecordRaw[] = [
   { path: '/simulator', name: 'simulator', component: page('simulator'), meta: { ownTime: true } },
   { path: '/theory/:id(.*)?', name: 'theory', component: page('theory'), meta: { ownTime: true, ownAddress: true } },
   {
-    path: '/clusters/:clusterId', component: () => import('./shell/ClusterFrame.vue'), props: true,
+    path: '/clusters/:clusterId',
+    component: () => import('./shell/ClusterFrame.vue'),
+    props: true,
     children: [
       { path: '', redirect: (to) => ({ name: 'topology', params: to.params }) },
       ...CLUSTER_PAGES.map((name): RouteRecordRaw => ({ path: name, name, component: page(name), props: true })),
@@ -37,7 +39,8 @@ const routes: RouteRecordRaw[] = [
   },
   { path: '/:rest(.*)*', redirect: '/' },
 ]
-if (import.meta.env.DEV || import.meta.env.MODE === 'gallery') routes.unshift({ path: '/gallery', name: 'gallery', component: page('gallery') })
+if (import.meta.env.DEV || import.meta.env.MODE === 'gallery')
+  routes.unshift({ path: '/gallery', name: 'gallery', component: page('gallery') })
 
 export function createAppRouter(): Router {
   return createRouter({ history: createWebHashHistory(), routes })

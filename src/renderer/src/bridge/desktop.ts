@@ -19,7 +19,13 @@ export function desktopConnector(api: DesktopApi): Connector {
       }
       const onAbort = (): void => {
         done()
-        resolve(fail('desktop-gone', 'The console service did not answer in time.', 'It is started again by itself; restart Quorate if it does not come back.'))
+        resolve(
+          fail(
+            'desktop-gone',
+            'The console service did not answer in time.',
+            'It is started again by itself; restart Quorate if it does not come back.',
+          ),
+        )
       }
       const onMessage = (event: MessageEvent<unknown>): void => {
         const [port] = event.ports
@@ -36,7 +42,10 @@ export function desktopConnector(api: DesktopApi): Connector {
 const FILE_BYTES_MAX = 256 * 1024
 
 /** Saves text or bytes where the person says: a dialog on the desktop, a download in a browser. */
-export async function saveFile(suggestedName: string, content: string | Uint8Array): Promise<Result<{ readonly path: string | null }>> {
+export async function saveFile(
+  suggestedName: string,
+  content: string | Uint8Array,
+): Promise<Result<{ readonly path: string | null }>> {
   const api = desktopApi()
   if (api) return api.saveFile(suggestedName, content)
   const address = URL.createObjectURL(new Blob([content as BlobPart]))
@@ -48,8 +57,13 @@ export async function saveFile(suggestedName: string, content: string | Uint8Arr
   return ok({ path: suggestedName })
 }
 
-/** A text file of the person's choice; null where none was chosen. A browser offers only files with these `extensions`. */
-export async function openTextFile(title: string, extensions: readonly string[]): Promise<Result<{ readonly name: string; readonly text: string } | null>> {
+/**
+ * A text file of the person's choice; null where none was chosen. A browser offers only files with these `extensions`.
+ */
+export async function openTextFile(
+  title: string,
+  extensions: readonly string[],
+): Promise<Result<{ readonly name: string; readonly text: string } | null>> {
   const api = desktopApi()
   if (api) return api.openTextFile(title)
   return new Promise((resolve) => {
@@ -61,8 +75,12 @@ export async function openTextFile(title: string, extensions: readonly string[])
     input.addEventListener('change', () => {
       const file = input.files?.[0]
       if (!file) return resolve(ok(null))
-      if (file.size > FILE_BYTES_MAX) return resolve(fail('too-large', `${file.name} is larger than 256 KB.`, 'Choose a smaller text file.'))
-      file.text().then((text) => resolve(ok({ name: file.name, text })), () => resolve(fail('read-failed', `${file.name} could not be read.`)))
+      if (file.size > FILE_BYTES_MAX)
+        return resolve(fail('too-large', `${file.name} is larger than 256 KB.`, 'Choose a smaller text file.'))
+      file.text().then(
+        (text) => resolve(ok({ name: file.name, text })),
+        () => resolve(fail('read-failed', `${file.name} could not be read.`)),
+      )
     })
     input.click()
   })

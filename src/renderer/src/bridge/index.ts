@@ -6,12 +6,14 @@ export { desktopApi, openTextFile } from './desktop'
 export { notifyInBrowser } from './notifications'
 
 /** In development builds `?fake` puts a console made up in the page in the place of the real one. */
-const fakeScene = import.meta.env.DEV || import.meta.env.MODE === 'gallery' ? new URLSearchParams(location.search).get('fake') : null
+const fakeScene =
+  import.meta.env.DEV || import.meta.env.MODE === 'gallery' ? new URLSearchParams(location.search).get('fake') : null
 
 /** Connects to whatever console stands behind this page. */
 export async function connectConsole(): Promise<ConsoleClient> {
   if ((import.meta.env.DEV || import.meta.env.MODE === 'gallery') && fakeScene !== null) {
-    if (new URLSearchParams(location.search).has('worker')) return createConsoleClient((await import('./fake/in-worker')).workerConnector(fakeScene))
+    if (new URLSearchParams(location.search).has('worker'))
+      return createConsoleClient((await import('./fake/in-worker')).workerConnector(fakeScene))
     const [{ createFakeConsole }, { sceneOf }] = await Promise.all([import('./fake/serve'), import('./fake/scenes')])
     const fake = createFakeConsole(sceneOf(fakeScene))
     Object.assign(window, { quorateFake: fake })

@@ -21,6 +21,9 @@ describe('the token of a loopback page', () => {
   })
   it('is missed in words where there is none', async () => {
     expect(takeToken()).toBeNull()
-    expect(await loopbackConnector(null)(new AbortController().signal)).toMatchObject({ ok: false, error: { code: 'no-token' } })
+    expect(await loopbackConnector(null)(new AbortController().signal)).toMatchObject({
+      ok: false,
+      error: { code: 'no-token' },
+    })
   })
 })

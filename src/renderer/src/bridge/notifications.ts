@@ -1,7 +1,10 @@
 /** Notifications in a browser. The desktop shows its own, also while no window is open. */
 import type { ConsoleClient } from '../../../wire/client'
 
-export function notifyInBrowser(client: Pick<ConsoleClient, 'open'>, onPress: (clusterId: string, incidentId: string) => void): void {
+export function notifyInBrowser(
+  client: Pick<ConsoleClient, 'open'>,
+  onPress: (clusterId: string, incidentId: string) => void,
+): void {
   if (typeof Notification === 'undefined') return
   client.open('incidents.notifications', {}, ({ title, body, clusterId, incidentId, critical }) => {
     if (Notification.permission !== 'granted') return

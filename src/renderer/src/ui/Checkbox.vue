@@ -19,9 +19,30 @@ const id = useId()
 </template>
 
 <style scoped>
-.checkbox { display: inline-flex; align-items: center; gap: var(--space-2); }
-.box { display: grid; place-items: center; width: 16px; height: 16px; padding: 0; flex: none; border: 1px solid var(--line-control); border-radius: var(--radius-s); background: var(--surface-2); }
-.box[data-state='checked'] { background: var(--accent); border-color: var(--accent); }
-.tick { color: var(--on-accent); }
-.box:disabled { opacity: 0.5; }
+.checkbox {
+  display: inline-flex;
+  align-items: center;
+  gap: var(--space-2);
+}
+.box {
+  display: grid;
+  place-items: center;
+  width: 16px;
+  height: 16px;
+  padding: 0;
+  flex: none;
+  border: 1px solid var(--line-control);
+  border-radius: var(--radius-s);
+  background: var(--surface-2);
+}
+.box[data-state='checked'] {
+  background: var(--accent);
+  border-color: var(--accent);
+}
+.tick {
+  color: var(--on-accent);
+}
+.box:disabled {
+  opacity: 0.5;
+}
 </style>

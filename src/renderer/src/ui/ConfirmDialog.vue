@@ -1,8 +1,16 @@
 <script setup lang="ts">
-/** Asks before something that cannot be undone. With `typeName` the name must be typed first; while `held` it cannot be confirmed. */
+/**
+ * Asks before something that cannot be undone. With `typeName` the name must be typed first; while `held` it cannot be
+ * confirmed.
+ */
 import { computed, ref, watch } from 'vue'
 import {
-  AlertDialogContent, AlertDialogDescription, AlertDialogOverlay, AlertDialogPortal, AlertDialogRoot, AlertDialogTitle,
+  AlertDialogContent,
+  AlertDialogDescription,
+  AlertDialogOverlay,
+  AlertDialogPortal,
+  AlertDialogRoot,
+  AlertDialogTitle,
 } from 'reka-ui'
 import Button from './Button.vue'
 import Field from './Field.vue'
@@ -10,7 +18,15 @@ import TextInput from './TextInput.vue'
 import { fill, useUiWords } from './words'
 
 const open = defineModel<boolean>('open', { required: true })
-const props = defineProps<{ title: string; description: string; confirm: string; typeName?: string; held?: boolean; busy?: boolean; error?: string | null }>()
+const props = defineProps<{
+  title: string
+  description: string
+  confirm: string
+  typeName?: string
+  held?: boolean
+  busy?: boolean
+  error?: string | null
+}>()
 const emit = defineEmits<{ confirm: []; cancel: [] }>()
 const words = useUiWords()
 const typed = ref('')
@@ -49,5 +65,7 @@ const cancelled = (): void => {
 </template>
 
 <style scoped>
-.error { color: var(--state-lost); }
+.error {
+  color: var(--state-lost);
+}
 </style>

@@ -1,6 +1,14 @@
 <script setup lang="ts">
 /** The menu of the element in the slot: right button, or the menu key. The slot must be one element. */
-import { ContextMenuContent, ContextMenuItem, ContextMenuLabel, ContextMenuPortal, ContextMenuRoot, ContextMenuSeparator, ContextMenuTrigger } from 'reka-ui'
+import {
+  ContextMenuContent,
+  ContextMenuItem,
+  ContextMenuLabel,
+  ContextMenuPortal,
+  ContextMenuRoot,
+  ContextMenuSeparator,
+  ContextMenuTrigger,
+} from 'reka-ui'
 import type { MenuEntry } from './menu'
 
 defineProps<{ entries: readonly MenuEntry[]; heading?: string; disabled?: boolean }>()
@@ -15,7 +23,12 @@ defineEmits<{ choose: [id: string] }>()
         <ContextMenuLabel v-if="heading" class="q-menu-label">{{ heading }}</ContextMenuLabel>
         <template v-for="entry in entries" :key="entry.id">
           <ContextMenuSeparator v-if="entry.separatorBefore" class="q-menu-separator" />
-          <ContextMenuItem class="q-menu-item" :class="{ danger: entry.danger }" :disabled="entry.disabled" @select="$emit('choose', entry.id)">
+          <ContextMenuItem
+            class="q-menu-item"
+            :class="{ danger: entry.danger }"
+            :disabled="entry.disabled"
+            @select="$emit('choose', entry.id)"
+          >
             <component :is="entry.icon" v-if="entry.icon" :size="14" aria-hidden="true" />
             <span>{{ entry.text }}</span>
             <span v-if="entry.hint" class="q-menu-hint">{{ entry.hint }}</span>

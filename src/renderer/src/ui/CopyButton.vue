@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** Copies a text, and says for a moment whether that worked. With `bare` only the icon is shown, and the label is its name. */
+/**
+ * Copies a text, and says for a moment whether that worked. With `bare` only the icon is shown, and the label is its
+ * name.
+ */
 import { computed, onScopeDispose, ref } from 'vue'
 import { Check, Copy, X } from 'lucide-vue-next'
 import Button from './Button.vue'
@@ -15,7 +18,10 @@ let timer: ReturnType<typeof setTimeout> | undefined
 
 async function copy(): Promise<void> {
   const text = typeof props.text === 'string' ? props.text : props.text()
-  outcome.value = await navigator.clipboard.writeText(text).then(() => 'copied' as const, () => 'notCopied' as const)
+  outcome.value = await navigator.clipboard.writeText(text).then(
+    () => 'copied' as const,
+    () => 'notCopied' as const,
+  )
   clearTimeout(timer)
   timer = setTimeout(() => (outcome.value = null), TOLD_FOR_MS)
 }
@@ -24,14 +30,31 @@ onScopeDispose(() => clearTimeout(timer))
 
 <template>
   <span class="copy" :class="outcome">
-    <IconButton v-if="bare" size="s" :label="label ?? words.copy" @press="copy"><component :is="icon" :size="13" aria-hidden="true" /></IconButton>
-    <Button v-else size="s" @press="copy"><template #icon><component :is="icon" :size="13" aria-hidden="true" /></template>{{ label ?? words.copy }}</Button>
-    <small :class="{ 'visually-hidden': outcome !== 'notCopied' }" aria-live="polite">{{ outcome && words[outcome] }}</small>
+    <IconButton v-if="bare" size="s" :label="label ?? words.copy" @press="copy"
+      ><component :is="icon" :size="13" aria-hidden="true"
+    /></IconButton>
+    <Button v-else size="s" @press="copy"
+      ><template #icon><component :is="icon" :size="13" aria-hidden="true" /></template
+      >{{ label ?? words.copy }}</Button
+    >
+    <small :class="{ 'visually-hidden': outcome !== 'notCopied' }" aria-live="polite">{{
+      outcome && words[outcome]
+    }}</small>
   </span>
 </template>
 
 <style scoped>
-.copy { position: relative; display: inline-flex; align-items: center; gap: var(--space-1); vertical-align: middle; }
-.copied svg { color: var(--state-ok); }
-.notCopied svg { color: var(--state-lost); }
+.copy {
+  position: relative;
+  display: inline-flex;
+  align-items: center;
+  gap: var(--space-1);
+  vertical-align: middle;
+}
+.copied svg {
+  color: var(--state-ok);
+}
+.notCopied svg {
+  color: var(--state-lost);
+}
 </style>

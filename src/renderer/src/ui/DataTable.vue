@@ -1,7 +1,8 @@
 <script setup lang="ts" generic="Row">
 /**
- * A table that sorts by its headings and is walked with the arrow keys; Enter opens a row. While the pointer or the focus is on it
- * the order stands still, so that live data never moves what is being read. A cell is the slot `cell-<column id>`.
+ * A table that sorts by its headings and is walked with the arrow keys; Enter opens a row. While the pointer or the
+ * focus is on it the order stands still, so that live data never moves what is being read. A cell is the slot
+ * `cell-<column id>`.
  */
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { ArrowDown, ArrowUp } from 'lucide-vue-next'
@@ -23,13 +24,18 @@ const order = ref<SortOrder | null>(null)
 const held = shallowRef<readonly string[] | null>(null)
 const sorted = computed(() => sortRows(props.rows, props.columns, order.value, words.value.locale))
 const shown = computed(() => (held.value ? inHeldOrder(props.rows, held.value, props.rowKey) : sorted.value))
-const hold = (): void => { held.value ??= sorted.value.map(props.rowKey) }
+const hold = (): void => {
+  held.value ??= sorted.value.map(props.rowKey)
+}
 const body = useTemplateRef<HTMLElement>('body')
 const release = (): void => {
   if (!body.value?.contains(document.activeElement)) held.value = null
 }
 const active = ref(0)
-watch(() => props.rows.length, (length) => (active.value = Math.max(0, Math.min(active.value, length - 1))))
+watch(
+  () => props.rows.length,
+  (length) => (active.value = Math.max(0, Math.min(active.value, length - 1))),
+)
 
 function sortByColumn(column: Column<Row>): void {
   const same = order.value?.columnId === column.id
@@ -55,10 +61,19 @@ function onKey(event: KeyboardEvent, at: number, row: Row): void {
 <template>
   <div class="frame" tabindex="-1">
     <table class="table">
-      <caption class="visually-hidden">{{ label }}</caption>
+      <caption class="visually-hidden">
+        {{ label }}
+      </caption>
       <thead>
         <tr>
-          <th v-for="column in columns" :key="column.id" scope="col" :class="[column.align, { minor: column.minor }]" :style="{ width: column.width }" :aria-sort="ariaSort(column)">
+          <th
+            v-for="column in columns"
+            :key="column.id"
+            scope="col"
+            :class="[column.align, { minor: column.minor }]"
+            :style="{ width: column.width }"
+            :aria-sort="ariaSort(column)"
+          >
             <button v-if="column.sortBy" class="heading" type="button" @click="sortByColumn(column)">
               {{ column.text }}
               <ArrowDown v-if="ariaSort(column) === 'descending'" :size="12" aria-hidden="true" />
@@ -70,8 +85,14 @@ function onKey(event: KeyboardEvent, at: number, row: Row): void {
       </thead>
       <tbody ref="body" @pointerenter="hold" @pointerleave="release" @focusin="hold" @focusout="release">
         <tr
-          v-for="(row, at) in shown" :key="rowKey(row)" :tabindex="openable ? (at === active ? 0 : -1) : undefined" :class="{ openable }"
-          :aria-label="rowLabel?.(row)" @click="openable && emit('open', row)" @keydown="onKey($event, at, row)" @focus="active = at"
+          v-for="(row, at) in shown"
+          :key="rowKey(row)"
+          :tabindex="openable ? (at === active ? 0 : -1) : undefined"
+          :class="{ openable }"
+          :aria-label="rowLabel?.(row)"
+          @click="openable && emit('open', row)"
+          @keydown="onKey($event, at, row)"
+          @focus="active = at"
         >
           <td v-for="column in columns" :key="column.id" :class="[column.align, { minor: column.minor }]">
             <slot :name="`cell-${column.id}`" :row="row" />
@@ -84,15 +105,69 @@ function onKey(event: KeyboardEvent, at: number, row: Row): void {
 </template>
 
 <style scoped>
-.frame { overflow: auto; min-width: 0; max-height: 100%; }
-.table { width: 100%; }
-th { position: sticky; top: 0; z-index: 1; height: 30px; padding: 0 var(--space-3); background: var(--surface-2); box-shadow: inset 0 -1px var(--line); color: var(--text-3); font-size: var(--text-s); font-weight: var(--weight-medium); text-align: start; white-space: nowrap; }
-td { height: 34px; padding: 4px var(--space-3); border-bottom: 1px solid var(--line); }
-tbody tr:last-child td { border-bottom: 0; }
-.end { text-align: end; }
-.heading { display: inline-flex; align-items: center; gap: 3px; height: 24px; padding: 0 4px; margin: 0 -4px; border: 0; border-radius: var(--radius-s); background: transparent; color: inherit; font-weight: inherit; }
-.heading:hover { color: var(--text-1); background: var(--surface-hover); }
-.openable:hover td { background: var(--surface-hover); }
-tr:focus-visible { outline-offset: -2px; }
-@media (max-width: 720px) { .minor { display: none; } td, th { padding-inline: var(--space-2); } }
+.frame {
+  overflow: auto;
+  min-width: 0;
+  max-height: 100%;
+}
+.table {
+  width: 100%;
+}
+th {
+  position: sticky;
+  top: 0;
+  z-index: 1;
+  height: 30px;
+  padding: 0 var(--space-3);
+  background: var(--surface-2);
+  box-shadow: inset 0 -1px var(--line);
+  color: var(--text-3);
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+  text-align: start;
+  white-space: nowrap;
+}
+td {
+  height: 34px;
+  padding: 4px var(--space-3);
+  border-bottom: 1px solid var(--line);
+}
+tbody tr:last-child td {
+  border-bottom: 0;
+}
+.end {
+  text-align: end;
+}
+.heading {
+  display: inline-flex;
+  align-items: center;
+  gap: 3px;
+  height: 24px;
+  padding: 0 4px;
+  margin: 0 -4px;
+  border: 0;
+  border-radius: var(--radius-s);
+  background: transparent;
+  color: inherit;
+  font-weight: inherit;
+}
+.heading:hover {
+  color: var(--text-1);
+  background: var(--surface-hover);
+}
+.openable:hover td {
+  background: var(--surface-hover);
+}
+tr:focus-visible {
+  outline-offset: -2px;
+}
+@media (max-width: 720px) {
+  .minor {
+    display: none;
+  }
+  td,
+  th {
+    padding-inline: var(--space-2);
+  }
+}
 </style>

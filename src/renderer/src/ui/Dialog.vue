@@ -7,17 +7,30 @@ import { useUiWords } from './words'
 
 const open = defineModel<boolean>('open', { required: true })
 /** `stays`: pressing beside the dialog does not close it. */
-const props = defineProps<{ title: string; description?: string; widthPx?: number; danger?: boolean; stays?: boolean }>()
+const props = defineProps<{
+  title: string
+  description?: string
+  widthPx?: number
+  danger?: boolean
+  stays?: boolean
+}>()
 const words = useUiWords()
-/** What is marked `data-first` has the focus, or else the first field of the content, or the dialog itself: not the button that closes it. */
+/**
+ * What is marked `data-first` has the focus, or else the first field of the content, or the dialog itself: not the
+ * button that closes it.
+ */
 function focusFirst(event: Event): void {
   event.preventDefault()
   const content = event.currentTarget
   if (!(content instanceof HTMLElement)) return
-  const field = content.querySelector<HTMLElement>('[data-first]') ?? content.querySelector<HTMLElement>('.q-dialog-body :is(input, select, textarea)')
+  const field =
+    content.querySelector<HTMLElement>('[data-first]') ??
+    content.querySelector<HTMLElement>('.q-dialog-body :is(input, select, textarea)')
   ;(field ?? content).focus()
 }
-const pressedOutside = (event: Event): void => { if (props.stays) event.preventDefault() }
+const pressedOutside = (event: Event): void => {
+  if (props.stays) event.preventDefault()
+}
 </script>
 
 <template>
@@ -25,8 +38,13 @@ const pressedOutside = (event: Event): void => { if (props.stays) event.preventD
     <DialogPortal>
       <DialogOverlay class="q-scrim" />
       <DialogContent
-        class="q-dialog" :class="{ danger }" :style="widthPx ? { '--dialog-width': `${widthPx}px` } : undefined"
-        :aria-describedby="description ? undefined : ''" tabindex="-1" @open-auto-focus="focusFirst" @interact-outside="pressedOutside"
+        class="q-dialog"
+        :class="{ danger }"
+        :style="widthPx ? { '--dialog-width': `${widthPx}px` } : undefined"
+        :aria-describedby="description ? undefined : ''"
+        tabindex="-1"
+        @open-auto-focus="focusFirst"
+        @interact-outside="pressedOutside"
       >
         <div class="q-dialog-head">
           <DialogTitle as="h2">{{ title }}</DialogTitle>

@@ -1,9 +1,25 @@
 <script setup lang="ts">
 /** A menu below the element in the `trigger` slot. */
-import { DropdownMenuContent, DropdownMenuItem, DropdownMenuLabel, DropdownMenuPortal, DropdownMenuRoot, DropdownMenuSeparator, DropdownMenuTrigger } from 'reka-ui'
+import {
+  DropdownMenuContent,
+  DropdownMenuItem,
+  DropdownMenuLabel,
+  DropdownMenuPortal,
+  DropdownMenuRoot,
+  DropdownMenuSeparator,
+  DropdownMenuTrigger,
+} from 'reka-ui'
 import type { MenuEntry } from './menu'
 
-withDefaults(defineProps<{ entries: readonly MenuEntry[]; heading?: string; align?: 'start' | 'center' | 'end'; side?: 'top' | 'right' | 'bottom' | 'left' }>(), { align: 'end', side: 'bottom' })
+withDefaults(
+  defineProps<{
+    entries: readonly MenuEntry[]
+    heading?: string
+    align?: 'start' | 'center' | 'end'
+    side?: 'top' | 'right' | 'bottom' | 'left'
+  }>(),
+  { align: 'end', side: 'bottom' },
+)
 defineEmits<{ choose: [id: string] }>()
 </script>
 
@@ -11,11 +27,22 @@ defineEmits<{ choose: [id: string] }>()
   <DropdownMenuRoot :modal="false">
     <DropdownMenuTrigger as-child><slot name="trigger" /></DropdownMenuTrigger>
     <DropdownMenuPortal>
-      <DropdownMenuContent class="q-floating q-menu" :align="align" :side="side" :side-offset="4" :collision-padding="8">
+      <DropdownMenuContent
+        class="q-floating q-menu"
+        :align="align"
+        :side="side"
+        :side-offset="4"
+        :collision-padding="8"
+      >
         <DropdownMenuLabel v-if="heading" class="q-menu-label">{{ heading }}</DropdownMenuLabel>
         <template v-for="entry in entries" :key="entry.id">
           <DropdownMenuSeparator v-if="entry.separatorBefore" class="q-menu-separator" />
-          <DropdownMenuItem class="q-menu-item" :class="{ danger: entry.danger }" :disabled="entry.disabled" @select="$emit('choose', entry.id)">
+          <DropdownMenuItem
+            class="q-menu-item"
+            :class="{ danger: entry.danger }"
+            :disabled="entry.disabled"
+            @select="$emit('choose', entry.id)"
+          >
             <component :is="entry.icon" v-if="entry.icon" :size="14" aria-hidden="true" />
             <span>{{ entry.text }}</span>
             <span v-if="entry.hint" class="q-menu-hint">{{ entry.hint }}</span>

@@ -15,9 +15,31 @@ defineProps<{ title: string; text?: string; icon?: Component }>()
 </template>
 
 <style scoped>
-.empty { display: grid; justify-items: center; align-content: center; gap: var(--space-1); padding: var(--space-8) var(--space-4); text-align: center; min-height: 140px; }
-.icon { color: var(--text-3); margin-bottom: var(--space-1); }
-.title { font-weight: var(--weight-medium); }
-.text { max-width: 52ch; color: var(--text-2); }
-.actions { display: flex; flex-wrap: wrap; justify-content: center; gap: var(--space-2); margin-top: var(--space-3); }
+.empty {
+  display: grid;
+  justify-items: center;
+  align-content: center;
+  gap: var(--space-1);
+  padding: var(--space-8) var(--space-4);
+  text-align: center;
+  min-height: 140px;
+}
+.icon {
+  color: var(--text-3);
+  margin-bottom: var(--space-1);
+}
+.title {
+  font-weight: var(--weight-medium);
+}
+.text {
+  max-width: 52ch;
+  color: var(--text-2);
+}
+.actions {
+  display: flex;
+  flex-wrap: wrap;
+  justify-content: center;
+  gap: var(--space-2);
+  margin-top: var(--space-3);
+}
 </style>

@@ -1,13 +1,25 @@
 <script setup lang="ts">
-/** A failure as a notice. `title` says what was not done; without it the failure itself is the title. Without words: why is not known. */
+/**
+ * A failure as a notice. `title` says what was not done; without it the failure itself is the title. Without words: why
+ * is not known.
+ */
 import { computed } from 'vue'
 import Notice from './Notice.vue'
 
 const props = withDefaults(
-  defineProps<{ words: { readonly text: string; readonly hint: string; readonly detail: string | null } | null; title?: string; severity?: 'warning' | 'critical' }>(),
+  defineProps<{
+    words: { readonly text: string; readonly hint: string; readonly detail: string | null } | null
+    title?: string
+    severity?: 'warning' | 'critical'
+  }>(),
   { severity: 'warning' },
 )
-const body = computed(() => [props.title === undefined ? '' : props.words?.text, props.words?.hint].filter(Boolean).join(' ').replaceAll('。 ', '。'))
+const body = computed(() =>
+  [props.title === undefined ? '' : props.words?.text, props.words?.hint]
+    .filter(Boolean)
+    .join(' ')
+    .replaceAll('。 ', '。'),
+)
 </script>
 
 <template>

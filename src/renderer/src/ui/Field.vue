@@ -4,11 +4,24 @@ import { computed, provide, useId } from 'vue'
 import { FIELD } from './field-context'
 import { useUiWords } from './words'
 
-const props = defineProps<{ label: string; hint?: string; error?: string | null; required?: boolean; inline?: boolean }>()
+const props = defineProps<{
+  label: string
+  hint?: string
+  error?: string | null
+  required?: boolean
+  inline?: boolean
+}>()
 const words = useUiWords()
 const id = useId()
-const describedBy = computed(() => [props.hint && `${id}-hint`, props.error && `${id}-error`].filter(Boolean).join(' ') || undefined)
-provide(FIELD, { id, describedBy, invalid: computed(() => Boolean(props.error)), required: computed(() => Boolean(props.required)) })
+const describedBy = computed(
+  () => [props.hint && `${id}-hint`, props.error && `${id}-error`].filter(Boolean).join(' ') || undefined,
+)
+provide(FIELD, {
+  id,
+  describedBy,
+  invalid: computed(() => Boolean(props.error)),
+  required: computed(() => Boolean(props.required)),
+})
 </script>
 
 <template>
@@ -24,13 +37,42 @@ provide(FIELD, { id, describedBy, invalid: computed(() => Boolean(props.error)),
 </template>
 
 <style scoped>
-.field { display: grid; gap: var(--space-1); min-width: 0; }
-.field.inline { grid-template-columns: minmax(0, 1fr) auto; align-items: center; column-gap: var(--space-4); }
-.inline .hint, .inline .error { grid-column: 1; }
-.inline .control { grid-column: 2; grid-row: 1; }
-.inline.noted .control { grid-row: 1 / span 2; }
-.head { display: flex; align-items: baseline; gap: var(--space-2); }
-label { font-weight: var(--weight-medium); }
-.required, .hint { color: var(--text-3); font-size: var(--text-s); }
-.error { color: var(--state-lost); font-size: var(--text-s); }
+.field {
+  display: grid;
+  gap: var(--space-1);
+  min-width: 0;
+}
+.field.inline {
+  grid-template-columns: minmax(0, 1fr) auto;
+  align-items: center;
+  column-gap: var(--space-4);
+}
+.inline .hint,
+.inline .error {
+  grid-column: 1;
+}
+.inline .control {
+  grid-column: 2;
+  grid-row: 1;
+}
+.inline.noted .control {
+  grid-row: 1 / span 2;
+}
+.head {
+  display: flex;
+  align-items: baseline;
+  gap: var(--space-2);
+}
+label {
+  font-weight: var(--weight-medium);
+}
+.required,
+.hint {
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
+.error {
+  color: var(--state-lost);
+  font-size: var(--text-s);
+}
 </style>

@@ -6,13 +6,19 @@ import { useUiWords, type UnknownWhy } from './words'
 import { numberFormat } from './intl'
 
 const props = withDefaults(
-  defineProps<{ value: number | bigint | string | null | { readonly unknown: string }; unit?: string; size?: 'text' | 'm' | 'l'; label?: string }>(),
+  defineProps<{
+    value: number | bigint | string | null | { readonly unknown: string }
+    unit?: string
+    size?: 'text' | 'm' | 'l'
+    label?: string
+  }>(),
   { size: 'text' },
 )
 const words = useUiWords()
 const reason = computed(() => {
   if (props.value === null) return words.value.unknown
-  if (typeof props.value === 'object') return words.value.unknownBecause[props.value.unknown as UnknownWhy] ?? words.value.unknown
+  if (typeof props.value === 'object')
+    return words.value.unknownBecause[props.value.unknown as UnknownWhy] ?? words.value.unknown
   return null
 })
 const text = computed(() => {
@@ -34,10 +40,40 @@ const text = computed(() => {
 </template>
 
 <style scoped>
-.figure { display: inline-flex; align-items: baseline; flex-wrap: wrap; column-gap: 3px; font-variant-numeric: tabular-nums; white-space: nowrap; }
-.unit { color: var(--text-3); font-size: 0.86em; font-weight: var(--weight-normal); }
-.dash { color: var(--text-3); padding: 0 2px; cursor: help; }
-.figure-m .number, .figure-m .dash { font-size: var(--figure-m); font-weight: var(--weight-medium); letter-spacing: -0.01em; }
-.figure-l .number, .figure-l .dash { font-size: var(--figure-l); font-weight: var(--weight-medium); letter-spacing: -0.02em; line-height: 1.15; }
-.caption { flex-basis: 100%; color: var(--text-3); font-size: var(--text-s); }
+.figure {
+  display: inline-flex;
+  align-items: baseline;
+  flex-wrap: wrap;
+  column-gap: 3px;
+  font-variant-numeric: tabular-nums;
+  white-space: nowrap;
+}
+.unit {
+  color: var(--text-3);
+  font-size: 0.86em;
+  font-weight: var(--weight-normal);
+}
+.dash {
+  color: var(--text-3);
+  padding: 0 2px;
+  cursor: help;
+}
+.figure-m .number,
+.figure-m .dash {
+  font-size: var(--figure-m);
+  font-weight: var(--weight-medium);
+  letter-spacing: -0.01em;
+}
+.figure-l .number,
+.figure-l .dash {
+  font-size: var(--figure-l);
+  font-weight: var(--weight-medium);
+  letter-spacing: -0.02em;
+  line-height: 1.15;
+}
+.caption {
+  flex-basis: 100%;
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
 </style>

@@ -15,7 +15,23 @@ const WIDTHS = [92, 74, 84, 61, 78, 68]
 </template>
 
 <style scoped>
-.loading { display: grid; gap: var(--space-3); padding: var(--space-4); animation: late 260ms steps(1, start) both; }
-.bar { height: 10px; border-radius: var(--radius-s); background: var(--surface-pressed); }
-@keyframes late { from { opacity: 0; } to { opacity: 1; } }
+.loading {
+  display: grid;
+  gap: var(--space-3);
+  padding: var(--space-4);
+  animation: late 260ms steps(1, start) both;
+}
+.bar {
+  height: 10px;
+  border-radius: var(--radius-s);
+  background: var(--surface-pressed);
+}
+@keyframes late {
+  from {
+    opacity: 0;
+  }
+  to {
+    opacity: 1;
+  }
+}
 </style>

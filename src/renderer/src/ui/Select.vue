@@ -5,7 +5,12 @@ import { ChevronDown } from 'lucide-vue-next'
 import { useField } from './field-context'
 
 const model = defineModel<Value>({ required: true })
-const props = defineProps<{ options: readonly { readonly value: Value; readonly text: string; readonly disabled?: boolean }[]; label?: string; disabled?: boolean; size?: 's' | 'm' }>()
+const props = defineProps<{
+  options: readonly { readonly value: Value; readonly text: string; readonly disabled?: boolean }[]
+  label?: string
+  disabled?: boolean
+  size?: 's' | 'm'
+}>()
 const field = useField()
 const index = computed({
   get: () => props.options.findIndex((option) => option.value === model.value),
@@ -19,19 +24,47 @@ const index = computed({
 <template>
   <span class="select" :class="size && `size-${size}`">
     <select
-      :id="field?.id" v-model.number="index" class="q-control" :disabled="disabled" :aria-label="label" :aria-describedby="field?.describedBy.value"
+      :id="field?.id"
+      v-model.number="index"
+      class="q-control"
+      :disabled="disabled"
+      :aria-label="label"
+      :aria-describedby="field?.describedBy.value"
       :aria-invalid="field?.invalid.value || undefined"
     >
-      <option v-for="(option, at) in options" :key="at" :value="at" :disabled="option.disabled">{{ option.text }}</option>
+      <option v-for="(option, at) in options" :key="at" :value="at" :disabled="option.disabled">
+        {{ option.text }}
+      </option>
     </select>
     <ChevronDown class="mark" :size="14" aria-hidden="true" />
   </span>
 </template>
 
 <style scoped>
-.select { position: relative; display: inline-flex; min-width: 0; }
-select { appearance: none; padding-right: 26px; text-overflow: ellipsis; }
-option { background: var(--surface-3); color: var(--text-1); }
-.mark { position: absolute; right: 7px; top: 50%; transform: translateY(-50%); color: var(--text-3); pointer-events: none; }
-.size-s select { height: var(--control-s); font-size: var(--text-s); }
+.select {
+  position: relative;
+  display: inline-flex;
+  min-width: 0;
+}
+select {
+  appearance: none;
+  padding-right: 26px;
+  text-overflow: ellipsis;
+}
+option {
+  background: var(--surface-3);
+  color: var(--text-1);
+}
+.mark {
+  position: absolute;
+  right: 7px;
+  top: 50%;
+  transform: translateY(-50%);
+  color: var(--text-3);
+  pointer-events: none;
+}
+.size-s select {
+  height: var(--control-s);
+  font-size: var(--text-s);
+}
 </style>

@@ -1,9 +1,19 @@
 <script setup lang="ts">
-/** A small line without axes. null is a gap; `max` is where the scale ends at least. `step` draws stairs, for epochs. The label says in words what it shows. */
+/**
+ * A small line without axes. null is a gap; `max` is where the scale ends at least. `step` draws stairs, for epochs.
+ * The label says in words what it shows.
+ */
 import { computed } from 'vue'
 
 const props = withDefaults(
-  defineProps<{ values: readonly (number | null)[]; label: string; widthPx?: number; step?: boolean; min?: number; max?: number }>(),
+  defineProps<{
+    values: readonly (number | null)[]
+    label: string
+    widthPx?: number
+    step?: boolean
+    min?: number
+    max?: number
+  }>(),
   { widthPx: 64 },
 )
 const HEIGHT_PX = 18
@@ -17,7 +27,10 @@ const path = computed(() => {
   let drawing = false
   return props.values
     .map((value, at) => {
-      if (value === null) { drawing = false; return '' }
+      if (value === null) {
+        drawing = false
+        return ''
+      }
       const to = `${x(at).toFixed(1)} ${y(value).toFixed(1)}`
       const command = !drawing ? `M${to}` : props.step ? `H${x(at).toFixed(1)}V${y(value).toFixed(1)}` : `L${to}`
       drawing = true
@@ -28,7 +41,21 @@ const path = computed(() => {
 </script>
 
 <template>
-  <svg class="sparkline" role="img" :aria-label="label" :width="widthPx" :height="HEIGHT_PX" :viewBox="`0 0 ${widthPx} ${HEIGHT_PX}`">
-    <path :d="path" fill="none" :style="{ stroke: 'var(--text-3)' }" stroke-width="1.4" stroke-linejoin="round" stroke-linecap="round" />
+  <svg
+    class="sparkline"
+    role="img"
+    :aria-label="label"
+    :width="widthPx"
+    :height="HEIGHT_PX"
+    :viewBox="`0 0 ${widthPx} ${HEIGHT_PX}`"
+  >
+    <path
+      :d="path"
+      fill="none"
+      :style="{ stroke: 'var(--text-3)' }"
+      stroke-width="1.4"
+      stroke-linejoin="round"
+      stroke-linecap="round"
+    />
   </svg>
 </template>

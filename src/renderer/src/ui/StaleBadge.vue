@@ -9,7 +9,10 @@ const props = defineProps<{ atMs: number; nowMs?: number | null }>()
 const words = useUiWords()
 const ticking = useNow()
 const text = computed(() => {
-  const age = spanText(Math.floor(Math.max(0, (props.nowMs ?? ticking.value) - props.atMs) / 1000) * 1000, words.value.units)
+  const age = spanText(
+    Math.floor(Math.max(0, (props.nowMs ?? ticking.value) - props.atMs) / 1000) * 1000,
+    words.value.units,
+  )
   return fill(words.value.staleFor, { age: fill(words.value.ago, { age }) })
 })
 </script>
@@ -19,5 +22,15 @@ const text = computed(() => {
 </template>
 
 <style scoped>
-.stale { display: inline-flex; align-items: center; gap: 4px; padding: 1px 6px; border: 1px dashed var(--state-unknown); border-radius: var(--radius-s); color: var(--state-unknown); font-size: var(--text-s); white-space: nowrap; }
+.stale {
+  display: inline-flex;
+  align-items: center;
+  gap: 4px;
+  padding: 1px 6px;
+  border: 1px dashed var(--state-unknown);
+  border-radius: var(--radius-s);
+  color: var(--state-unknown);
+  font-size: var(--text-s);
+  white-space: nowrap;
+}
 </style>

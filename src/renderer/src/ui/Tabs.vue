@@ -3,7 +3,10 @@
 import { TabsContent, TabsList, TabsRoot, TabsTrigger } from 'reka-ui'
 
 const model = defineModel<string>({ required: true })
-defineProps<{ label: string; tabs: readonly { readonly id: string; readonly text: string; readonly count?: number }[] }>()
+defineProps<{
+  label: string
+  tabs: readonly { readonly id: string; readonly text: string; readonly count?: number }[]
+}>()
 </script>
 
 <template>
@@ -18,12 +21,50 @@ defineProps<{ label: string; tabs: readonly { readonly id: string; readonly text
 </template>
 
 <style scoped>
-.tabs { display: flex; flex-direction: column; min-height: 0; }
-.list { display: flex; gap: var(--space-1); border-bottom: 1px solid var(--line); overflow-x: auto; }
-.tab { display: inline-flex; align-items: center; gap: 6px; height: var(--control-l); padding: 0 var(--space-2); border: 0; border-bottom: 2px solid transparent; background: transparent; color: var(--text-2); font-weight: var(--weight-medium); white-space: nowrap; }
-.tab:hover { color: var(--text-1); }
-.tab[data-state='active'] { color: var(--text-1); border-bottom-color: var(--accent); }
-.tab:focus-visible { outline-offset: -3px; }
-.count { padding: 0 5px; border-radius: var(--radius-round); background: var(--surface-pressed); color: var(--text-1); font-size: var(--text-s); }
-.content { flex: 1; min-height: 0; padding-top: var(--space-3); }
+.tabs {
+  display: flex;
+  flex-direction: column;
+  min-height: 0;
+}
+.list {
+  display: flex;
+  gap: var(--space-1);
+  border-bottom: 1px solid var(--line);
+  overflow-x: auto;
+}
+.tab {
+  display: inline-flex;
+  align-items: center;
+  gap: 6px;
+  height: var(--control-l);
+  padding: 0 var(--space-2);
+  border: 0;
+  border-bottom: 2px solid transparent;
+  background: transparent;
+  color: var(--text-2);
+  font-weight: var(--weight-medium);
+  white-space: nowrap;
+}
+.tab:hover {
+  color: var(--text-1);
+}
+.tab[data-state='active'] {
+  color: var(--text-1);
+  border-bottom-color: var(--accent);
+}
+.tab:focus-visible {
+  outline-offset: -3px;
+}
+.count {
+  padding: 0 5px;
+  border-radius: var(--radius-round);
+  background: var(--surface-pressed);
+  color: var(--text-1);
+  font-size: var(--text-s);
+}
+.content {
+  flex: 1;
+  min-height: 0;
+  padding-top: var(--space-3);
+}
 </style>

@@ -14,8 +14,13 @@ const SHOWN_MS = { info: 5_000, warning: 9_000, critical: 15_000 } as const
 <template>
   <ToastProvider :label="words.notifications" swipe-direction="right">
     <ToastRoot
-      v-for="message in messages" :key="message.id" class="toast" :class="message.severity" :duration="SHOWN_MS[message.severity]"
-      :type="message.severity === 'info' ? 'background' : 'foreground'" @update:open="(open: boolean) => open || $emit('gone', message.id)"
+      v-for="message in messages"
+      :key="message.id"
+      class="toast"
+      :class="message.severity"
+      :duration="SHOWN_MS[message.severity]"
+      :type="message.severity === 'info' ? 'background' : 'foreground'"
+      @update:open="(open: boolean) => open || $emit('gone', message.id)"
     >
       <div class="words">
         <ToastTitle class="title">{{ message.title }}</ToastTitle>
@@ -31,15 +36,60 @@ const SHOWN_MS = { info: 5_000, warning: 9_000, critical: 15_000 } as const
 <style>
 @layer base, ui;
 @layer ui {
-  .viewport { position: fixed; right: var(--space-4); bottom: 60px; z-index: var(--z-toast); display: grid; gap: var(--space-2); width: min(360px, calc(100vw - 32px)); }
-  .toast { display: flex; gap: var(--space-2); padding: var(--space-3); border: 1px solid var(--line-strong); border-left: 3px solid var(--accent); border-radius: var(--radius-m); background: var(--surface-3); box-shadow: var(--shadow); animation: q-fade 120ms; }
-  .toast.warning { border-left-color: var(--state-risk); }
-  .toast.critical { border-left-color: var(--state-lost); }
-  .toast .words { flex: 1; min-width: 0; overflow-wrap: anywhere; }
-  .toast .title { font-weight: var(--weight-medium); }
-  .toast .text, .toast .detail { color: var(--text-2); }
-  .toast .detail { font-size: var(--text-s); }
-  .toast .close { display: grid; place-items: center; width: 22px; height: 22px; padding: 0; border: 0; border-radius: var(--radius-s); background: transparent; color: var(--text-2); }
-  .toast .close:hover { background: var(--surface-hover); }
+  .viewport {
+    position: fixed;
+    right: var(--space-4);
+    bottom: 60px;
+    z-index: var(--z-toast);
+    display: grid;
+    gap: var(--space-2);
+    width: min(360px, calc(100vw - 32px));
+  }
+  .toast {
+    display: flex;
+    gap: var(--space-2);
+    padding: var(--space-3);
+    border: 1px solid var(--line-strong);
+    border-left: 3px solid var(--accent);
+    border-radius: var(--radius-m);
+    background: var(--surface-3);
+    box-shadow: var(--shadow);
+    animation: q-fade 120ms;
+  }
+  .toast.warning {
+    border-left-color: var(--state-risk);
+  }
+  .toast.critical {
+    border-left-color: var(--state-lost);
+  }
+  .toast .words {
+    flex: 1;
+    min-width: 0;
+    overflow-wrap: anywhere;
+  }
+  .toast .title {
+    font-weight: var(--weight-medium);
+  }
+  .toast .text,
+  .toast .detail {
+    color: var(--text-2);
+  }
+  .toast .detail {
+    font-size: var(--text-s);
+  }
+  .toast .close {
+    display: grid;
+    place-items: center;
+    width: 22px;
+    height: 22px;
+    padding: 0;
+    border: 0;
+    border-radius: var(--radius-s);
+    background: transparent;
+    color: var(--text-2);
+  }
+  .toast .close:hover {
+    background: var(--surface-hover);
+  }
 }
 </style>

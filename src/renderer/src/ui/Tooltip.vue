@@ -2,7 +2,10 @@
 /** Says more about its slot on hover and on focus. The slot must be one focusable element. */
 import { TooltipContent, TooltipPortal, TooltipRoot, TooltipTrigger } from 'reka-ui'
 
-/** Inside a landmark, where the page has a place for it: text outside of all landmarks is lost to who jumps between them. */
+/**
+ * Inside a landmark, where the page has a place for it: text outside of all landmarks is lost to who jumps between
+ * them.
+ */
 const PLACE = '#tooltips'
 const place = (): string => (document.querySelector(PLACE) ? PLACE : 'body')
 

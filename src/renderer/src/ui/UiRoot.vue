@@ -1,5 +1,7 @@
 <script setup lang="ts">
-/** Stands around the whole window: the nonce for styles that components add, text direction, one tooltip delay for all. */
+/**
+ * Stands around the whole window: the nonce for styles that components add, text direction, one tooltip delay for all.
+ */
 import { ConfigProvider, TooltipProvider } from 'reka-ui'
 
 defineProps<{ nonce?: string; locale?: string }>()

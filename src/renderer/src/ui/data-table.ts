@@ -23,7 +23,12 @@ function compare(one: Sortable, other: Sortable, locale: string): number {
 }
 
 /** Rows in order; equal rows keep the order they came in. */
-export function sortRows<Row>(rows: readonly Row[], columns: readonly Column<Row>[], order: SortOrder | null, locale: string): readonly Row[] {
+export function sortRows<Row>(
+  rows: readonly Row[],
+  columns: readonly Column<Row>[],
+  order: SortOrder | null,
+  locale: string,
+): readonly Row[] {
   const sortBy = columns.find((column) => column.id === order?.columnId)?.sortBy
   if (!order || !sortBy) return rows
   return rows.toSorted((one, other) => {
@@ -37,7 +42,11 @@ export function sortRows<Row>(rows: readonly Row[], columns: readonly Column<Row
 }
 
 /** The rows in an earlier order of keys; rows that were not there before come last. */
-export function inHeldOrder<Row>(rows: readonly Row[], keys: readonly string[], keyOf: (row: Row) => string): readonly Row[] {
+export function inHeldOrder<Row>(
+  rows: readonly Row[],
+  keys: readonly string[],
+  keyOf: (row: Row) => string,
+): readonly Row[] {
   const place = new Map(keys.map((key, at) => [key, at]))
   const at = (row: Row): number => place.get(keyOf(row)) ?? keys.length
   return rows.toSorted((one, other) => at(one) - at(other))

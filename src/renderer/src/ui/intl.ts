@@ -1,5 +1,7 @@
 /** Formats of numbers and dates, each made once: making one costs a hundred times as much as using it. */
-function kept<Options, Format>(Maker: new (locale: string, options?: Options) => Format): (locale: string, options?: Options) => Format {
+function kept<Options, Format>(
+  Maker: new (locale: string, options?: Options) => Format,
+): (locale: string, options?: Options) => Format {
   const made = new Map<string, Format>()
   return (locale, options) => {
     // A format of dates keeps the time zone in which it was made.

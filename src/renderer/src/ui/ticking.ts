@@ -1,4 +1,7 @@
-/** The one timer of the page, so that all that follows the clock is drawn in one frame. It runs only while something needs it. */
+/**
+ * The one timer of the page, so that all that follows the clock is drawn in one frame. It runs only while something
+ * needs it.
+ */
 import { onScopeDispose, readonly, shallowRef, watch, type Ref } from 'vue'
 
 /** A hidden page paints nothing, but its title must not stay wrong for ever. */
@@ -31,5 +34,8 @@ export function useNow(): Readonly<Ref<number>> {
 /** Runs `work` about this often, at a tick of the clock. */
 export function useEvery(everyMs: number, work: () => void): void {
   const now = useNow()
-  watch(() => Math.floor(now.value / everyMs), () => work())
+  watch(
+    () => Math.floor(now.value / everyMs),
+    () => work(),
+  )
 }

@@ -8,8 +8,14 @@ export const ENGLISH_WORDS = {
   locale: 'en',
   units: { ms: 'ms', s: 's', min: 'min', h: 'h', d: 'd' },
   states: {
-    quorate: 'Quorate', 'at-risk': 'At risk', 'no-quorum': 'No quorum', starting: 'Starting', stopping: 'Stopping',
-    stopped: 'Stopped', unknown: 'Unknown', behind: 'Console behind',
+    quorate: 'Quorate',
+    'at-risk': 'At risk',
+    'no-quorum': 'No quorum',
+    starting: 'Starting',
+    stopping: 'Stopping',
+    stopped: 'Stopped',
+    unknown: 'Unknown',
+    behind: 'Console behind',
   },
   unknownBecause: {
     unreachable: 'Not known: the member does not answer.',
@@ -18,15 +24,32 @@ export const ENGLISH_WORDS = {
     'not-measured': 'Not known: not measured yet.',
     refused: 'Not known: the member declined to say.',
   },
-  unknown: 'Unknown', close: 'Close', cancel: 'Cancel', dismiss: 'Dismiss', loading: 'Loading', required: 'required',
-  more: 'Increase', less: 'Decrease', retry: 'Try again', notifications: 'Notifications',
-  ago: '{age} ago', now: 'now', epoch: 'Term {term}', saidBy: 'Said by {name}', saidAt: 'at {time}, {age}', staleFor: 'Stale: last heard {age}',
-  copy: 'Copy', copied: 'Copied', notCopied: 'Not copied',
+  unknown: 'Unknown',
+  close: 'Close',
+  cancel: 'Cancel',
+  dismiss: 'Dismiss',
+  loading: 'Loading',
+  required: 'required',
+  more: 'Increase',
+  less: 'Decrease',
+  retry: 'Try again',
+  notifications: 'Notifications',
+  ago: '{age} ago',
+  now: 'now',
+  epoch: 'Term {term}',
+  saidBy: 'Said by {name}',
+  saidAt: 'at {time}, {age}',
+  staleFor: 'Stale: last heard {age}',
+  copy: 'Copy',
+  copied: 'Copied',
+  notCopied: 'Not copied',
   typeToConfirm: 'Type “{name}” to confirm',
 }
 
 /** The shape of a catalogue in another language: every key of the English one, none besides. */
-export type Translated<English> = { readonly [Key in keyof English]: English[Key] extends string ? string : Translated<English[Key]> }
+export type Translated<English> = {
+  readonly [Key in keyof English]: English[Key] extends string ? string : Translated<English[Key]>
+}
 export type UiWords = Translated<typeof ENGLISH_WORDS>
 export type StateName = keyof UiWords['states']
 export type UnknownWhy = keyof UiWords['unknownBecause']

@@ -26,13 +26,18 @@ interface Shown {
 
 /** Null if the reply is no answer to a read. */
 function shownIn(reply: Reply): Shown | null {
-  if (reply.kind === 'versions') return { values: reply.versions.flatMap(({ value }) => (value === null ? [] : [textOf(value)])).sort(), context: reply.context }
+  if (reply.kind === 'versions')
+    return {
+      values: reply.versions.flatMap(({ value }) => (value === null ? [] : [textOf(value)])).sort(),
+      context: reply.context,
+    }
   if (reply.kind === 'value') return { values: [textOf(reply.value)], context: null }
   return reply.kind === 'not-found' ? { values: [], context: null } : null
 }
 
 /** Returns the members that hold the key: with shards, those of its group. */
-export const holdersOf = (cluster: OperationClient, { holders }: ProbePlan, key: string): readonly string[] => cluster.shards?.membersOf(key) ?? holders
+export const holdersOf = (cluster: OperationClient, { holders }: ProbePlan, key: string): readonly string[] =>
+  cluster.shards?.membersOf(key) ?? holders
 
 export class ProbeClient {
   readonly number: number
@@ -59,7 +64,11 @@ export class ProbeClient {
   async get(key: string, member = this.drawMember(key)): Promise<readonly string[] | null> {
     const { keepsSiblings, patienceMs } = this.plan
     const complete = this.recording.invoke(this.number, 'get', key, null)
-    const outcome = await query(this.at(member), { kind: keepsSiblings ? 'versions' : 'get', key }, this.cluster.nowMs() + patienceMs)
+    const outcome = await query(
+      this.at(member),
+      { kind: keepsSiblings ? 'versions' : 'get', key },
+      this.cluster.nowMs() + patienceMs,
+    )
     const shown = outcome.kind === 'answered' ? shownIn(outcome.reply) : null
     if (shown === null) this.avoid(member)
     else this.seen.set(key, shown)
@@ -68,17 +77,24 @@ export class ProbeClient {
   }
 
   /** Writes a value that no other request writes. Among siblings it replaces those that this client read last. */
-  async put(key: string, send = (operation: SingleOperation) => this.change(operation, this.drawMember(key))): Promise<void> {
+  async put(
+    key: string,
+    send = (operation: SingleOperation) => this.change(operation, this.drawMember(key)),
+  ): Promise<void> {
     const text = `${this.number}-${++this.writes}`
     const [value, { values, context } = { values: [], context: null }] = [Buffer.from(text), this.seen.get(key)]
     const recorded = this.plan.keepsSiblings ? { value: text, replaces: values } : text
     const complete = this.recording.invoke(this.number, 'put', key, recorded)
-    complete(await send(context === null ? { kind: 'put', key, value } : { kind: 'replace', key, value, context }), recorded, this.by)
+    complete(
+      await send(context === null ? { kind: 'put', key, value } : { kind: 'replace', key, value, context }),
+      recorded,
+      this.by,
+    )
   }
 
   /**
-   * Looks for a leader that answers after it was replaced. That lasts moments, during which ordinary writers still wait for it. So this write is
-   * offered to the other members for a while, and then read at the leader of before.
+   * Looks for a leader that answers after it was replaced. That lasts moments, during which ordinary writers still wait
+   * for it. So this write is offered to the other members for a while, and then read at the leader of before.
    */
   async challenge(key: string, leader: string): Promise<void> {
     const others = holdersOf(this.cluster, this.plan, key).filter((each) => each !== leader)
@@ -105,24 +121,39 @@ export class ProbeClient {
   }
 
   private async changeAt(member: string | undefined, operation: SingleOperation): Promise<Ending> {
-    const outcome = await operateOnce(this.at(member), operation, this.cluster.nowMs() + this.plan.patienceMs * (member === undefined ? WRITE_PATIENCE : 1))
-    if (outcome.kind === 'answered') return outcome.reply.kind === 'done' || outcome.reply.kind === 'not-found' ? 'ok' : 'fail'
+    const outcome = await operateOnce(
+      this.at(member),
+      operation,
+      this.cluster.nowMs() + this.plan.patienceMs * (member === undefined ? WRITE_PATIENCE : 1),
+    )
+    if (outcome.kind === 'answered')
+      return outcome.reply.kind === 'done' || outcome.reply.kind === 'not-found' ? 'ok' : 'fail'
     this.avoid(member)
     return outcome.kind === 'failed' ? 'fail' : 'info'
   }
 
   private at(member: string | undefined): OperationClient {
     this.by = []
-    return atLevel(this.cluster, { level: this.plan.settings.consistency, positions: this.positions, member, onSource: ({ by }) => { this.by = by } })
+    return atLevel(this.cluster, {
+      level: this.plan.settings.consistency,
+      positions: this.positions,
+      member,
+      onSource: ({ by }) => {
+        this.by = by
+      },
+    })
   }
 
   /** Now and then it names none: the client library's own choice is tried too. */
   private drawMember(key: string): string | undefined {
-    const members = holdersOf(this.cluster, this.plan, key).filter((each) => (this.avoidedUntilMs.get(each) ?? 0) <= this.cluster.nowMs())
+    const members = holdersOf(this.cluster, this.plan, key).filter(
+      (each) => (this.avoidedUntilMs.get(each) ?? 0) <= this.cluster.nowMs(),
+    )
     return members[randomInt(members.length + 1)]
   }
 
   private avoid(member: string | undefined): void {
-    if (member !== undefined) this.avoidedUntilMs.set(member, this.cluster.nowMs() + randomInt(2 * this.plan.patienceMs))
+    if (member !== undefined)
+      this.avoidedUntilMs.set(member, this.cluster.nowMs() + randomInt(2 * this.plan.patienceMs))
   }
 }

@@ -10,8 +10,16 @@ const PLAN: ProbePlan = { settings: PROBE_DEFAULTS, prefix: 'p/', holders: ['n1'
 async function verdictOn(modelOf: typeof bank, isTorn: boolean): Promise<string> {
   const [machine, recording] = [new ReplicatedMachine(), new Recording(() => 0)]
   const send: Send = ({ expect: expected = [], read = [], write = [] }) => {
-    const reply = machine.transact({ expect: expected, read, write: isTorn && write.length === 2 ? write.slice(0, 1) : write })
-    return Promise.resolve(reply.kind === 'transacted' ? { kind: 'committed', id: null, values: reply.values, groups: [] } : { kind: 'failed', code: reply.kind, message: '' })
+    const reply = machine.transact({
+      expect: expected,
+      read,
+      write: isTorn && write.length === 2 ? write.slice(0, 1) : write,
+    })
+    return Promise.resolve(
+      reply.kind === 'transacted'
+        ? { kind: 'committed', id: null, values: reply.values, groups: [] }
+        : { kind: 'failed', code: reply.kind, message: '' },
+    )
   }
   const model = modelOf(PLAN, send, recording)
   await model.prepare()
@@ -20,6 +28,9 @@ async function verdictOn(modelOf: typeof bank, isTorn: boolean): Promise<string>
   return findingOfModel(model, recording.history(), isRead).finding.verdict
 }
 
-it.each([['list-append', listAppend], ['bank', bank]] as const)('%s passes a sound store, and finds one that keeps half of a transaction', async (_, model) => {
+it.each([
+  ['list-append', listAppend],
+  ['bank', bank],
+] as const)('%s passes a sound store, and finds one that keeps half of a transaction', async (_, model) => {
   expect([await verdictOn(model, false), await verdictOn(model, true)]).toEqual(['kept', 'broken'])
 })

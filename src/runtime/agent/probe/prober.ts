@@ -1,4 +1,6 @@
-/** The clients' side of a probe: load until the console ends it, the last reads, the removal of the keys, the verdict. */
+/**
+ * The clients' side of a probe: load until the console ends it, the last reads, the removal of the keys, the verdict.
+ */
 import { randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ToAgent } from '../../../contract/agent'
@@ -13,9 +15,14 @@ import { Recording } from './record'
 const LIMITS = {
   tellEveryMs: 200,
   /** The clients share few keys, and move on: a key that is written for ever would hide a write that was lost. */
-  keysAtOnce: 3, keyEveryMs: 1_000, keysMax: 60,
-  /** How long the members have to come to the same values, and to remove the keys: after healing, and while somebody else's faults are in force. */
-  waitMs: { 'whole': 40_000, 'disturbed': 4_000, 'given-up': 4_000 },
+  keysAtOnce: 3,
+  keyEveryMs: 1_000,
+  keysMax: 60,
+  /**
+   * How long the members have to come to the same values, and to remove the keys: after healing, and while somebody
+   * else's faults are in force.
+   */
+  waitMs: { whole: 40_000, disturbed: 4_000, 'given-up': 4_000 },
   retryPauseMs: 100,
   /** A transaction waits this many times as long as a read. */
   transactionPatience: 3,
@@ -93,28 +100,59 @@ export class Prober {
   private async tryKeys(): Promise<Tried> {
     const { cluster, plan, recording } = this
     // In the end every member is read, by two clients at least.
-    const clients = Array.from({ length: Math.max(plan.settings.clients, plan.holders.length, 2) }, (_, number) => new ProbeClient(number, cluster, plan, recording))
-    await Promise.all(clients.slice(0, plan.settings.clients).map((client) => this.load(client.number, (nowMs, isFirst) => this.askKey(client, nowMs, isFirst))))
-    const touched = recording.history().operations.flatMap(({ f, outcome, key }) => (f === 'put' && outcome !== 'fail' && typeof key === 'string' ? [key] : []))
+    const clients = Array.from(
+      { length: Math.max(plan.settings.clients, plan.holders.length, 2) },
+      (_, number) => new ProbeClient(number, cluster, plan, recording),
+    )
+    await Promise.all(
+      clients
+        .slice(0, plan.settings.clients)
+        .map((client) => this.load(client.number, (nowMs, isFirst) => this.askKey(client, nowMs, isFirst))),
+    )
+    const touched = recording
+      .history()
+      .operations.flatMap(({ f, outcome, key }) =>
+        f === 'put' && outcome !== 'fail' && typeof key === 'string' ? [key] : [],
+      )
     const keys = [...new Set(touched)]
     const silent = await this.settle(clients, keys)
-    return { keysLeft: await this.removeKeys(keys), judge: () => findingOf(recording, plan, this.ending === 'whole' ? silent : []) }
+    return {
+      keysLeft: await this.removeKeys(keys),
+      judge: () => findingOf(recording, plan, this.ending === 'whole' ? silent : []),
+    }
   }
 
   private async tryTransactions(modelOf: (plan: ProbePlan, send: Send, recording: Recording) => Model): Promise<Tried> {
     const { cluster, plan, recording } = this
-    const send: Send = (parts) => transact(cluster, { expect: [], read: [], write: [], ...parts }, cluster.nowMs() + LIMITS.transactionPatience * plan.patienceMs)
+    const send: Send = (parts) =>
+      transact(
+        cluster,
+        { expect: [], read: [], write: [], ...parts },
+        cluster.nowMs() + LIMITS.transactionPatience * plan.patienceMs,
+      )
     const model = modelOf(plan, send, recording)
     let isPrepared = false
     while (this.isLoading && !(isPrepared = await model.prepare())) await sleep(LIMITS.retryPauseMs)
-    await Promise.all(Array.from({ length: plan.settings.clients }, (_, client) => this.load(client, () => model.step(client).then(() => 1))))
-    const isRead = isPrepared && !this.isGivenUp() && await this.persist(() => model.readAll())
+    await Promise.all(
+      Array.from({ length: plan.settings.clients }, (_, client) =>
+        this.load(client, () => model.step(client).then(() => 1)),
+      ),
+    )
+    const isRead = isPrepared && !this.isGivenUp() && (await this.persist(() => model.readAll()))
     const left = [...model.keys()]
     await this.persist(async () => {
-      while (left.length > 0 && (await send({ write: left.slice(-LIMITS.keysPerRemoval).map((key) => ({ kind: 'delete', key })) })).kind === 'committed') left.splice(-LIMITS.keysPerRemoval)
+      while (
+        left.length > 0 &&
+        (await send({ write: left.slice(-LIMITS.keysPerRemoval).map((key) => ({ kind: 'delete', key })) })).kind ===
+          'committed'
+      )
+        left.splice(-LIMITS.keysPerRemoval)
       return left.length === 0
     })
-    return { keysLeft: left.length, judge: () => findingOfModel(model, recording.history(), isRead || this.ending !== 'whole') }
+    return {
+      keysLeft: left.length,
+      judge: () => findingOfModel(model, recording.history(), isRead || this.ending !== 'whole'),
+    }
   }
 
   /** Tries again until it succeeds, or the members have had their time. */
@@ -130,8 +168,8 @@ export class Prober {
   /** Calls `step` at the rate of one client. `step` returns how many requests it has made. */
   private async load(client: number, step: (nowMs: number, isFirst: boolean) => Promise<number>): Promise<void> {
     const { seconds, clients, ratePerSecond } = this.plan.settings
-    const everyMs = 1_000 * clients / Math.min(ratePerSecond, PROBE_LIMITS.requestsMax / seconds)
-    for (let dueMs = everyMs * client / clients; this.isLoading;) {
+    const everyMs = (1_000 * clients) / Math.min(ratePerSecond, PROBE_LIMITS.requestsMax / seconds)
+    for (let dueMs = (everyMs * client) / clients; this.isLoading;) {
       const nowMs = this.elapsedMs()
       if (nowMs < dueMs) {
         await sleep(Math.min(dueMs - nowMs, LIMITS.retryPauseMs))
@@ -143,8 +181,11 @@ export class Prober {
   }
 
   private async askKey(client: ProbeClient, nowMs: number, isFirst: boolean): Promise<number> {
-    const { prefix, settings: { consistency, seconds } } = this.plan
-    const keyEveryMs = Math.max(LIMITS.keyEveryMs, seconds * 1_000 / LIMITS.keysMax)
+    const {
+      prefix,
+      settings: { consistency, seconds },
+    } = this.plan
+    const keyEveryMs = Math.max(LIMITS.keyEveryMs, (seconds * 1_000) / LIMITS.keysMax)
     const key = `${prefix}k${Math.floor(nowMs / keyEveryMs) + randomInt(LIMITS.keysAtOnce)}`
     // Some clients rarely write: they go on reading while the others wait for a leader.
     const writes = isFirst || Math.random() < (client.number % 4 === 3 ? 0.05 : 0.45)
@@ -154,7 +195,10 @@ export class Prober {
     return leader === null ? 1 : 2
   }
 
-  /** Every client reads every key at a member of its own, until all read the same or the time is up. Returns the members that gave no answer by then. */
+  /**
+   * Every client reads every key at a member of its own, until all read the same or the time is up. Returns the members
+   * that gave no answer by then.
+   */
   private async settle(clients: readonly ProbeClient[], keys: readonly string[]): Promise<readonly string[]> {
     const { holders, keepsSiblings } = this.plan
     const sinceMs = this.elapsedMs()
@@ -164,11 +208,15 @@ export class Prober {
         const members = holdersOf(this.cluster, this.plan, key).filter((each) => !silent.has(each))
         if (members.length === 0) break
         const isLastRound = this.elapsedMs() - sinceMs > LIMITS.waitMs[this.ending]
-        const read = await Promise.all(clients.map((client) => client.get(key, members[client.number % members.length])))
+        const read = await Promise.all(
+          clients.map((client) => client.get(key, members[client.number % members.length])),
+        )
         if (read.every((values) => values !== null && values.join() === read[0]?.join())) return true
         if (!isLastRound) await sleep(LIMITS.retryPauseMs)
         else if (!read.includes(null)) return false
-        else for (const [at, member] of members.entries()) if (read.some((values, client) => values === null && client % members.length === at)) silent.add(member)
+        else
+          for (const [at, member] of members.entries())
+            if (read.some((values, client) => values === null && client % members.length === at)) silent.add(member)
       }
       return false
     }
@@ -181,7 +229,10 @@ export class Prober {
     return holders.filter((each) => silent.has(each))
   }
 
-  /** Returns how many keys may be left. Without a leader each member is asked, since it removes only the versions that it holds. */
+  /**
+   * Returns how many keys may be left. Without a leader each member is asked, since it removes only the versions that
+   * it holds.
+   */
   private async removeKeys(keys: readonly string[]): Promise<number> {
     const { cluster, plan, recording } = this
     const sinceMs = this.elapsedMs()
@@ -206,6 +257,7 @@ export class Prober {
   }
 
   private tellLines(file: 'history' | 'smallest', text: string): void {
-    for (let at = 0; at < text.length; at += PROBE_LIMITS.linesCharactersMax) this.tell({ kind: 'lines', file, text: text.slice(at, at + PROBE_LIMITS.linesCharactersMax) })
+    for (let at = 0; at < text.length; at += PROBE_LIMITS.linesCharactersMax)
+      this.tell({ kind: 'lines', file, text: text.slice(at, at + PROBE_LIMITS.linesCharactersMax) })
   }
 }

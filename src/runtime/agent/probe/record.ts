@@ -21,11 +21,19 @@ export class Recording {
   }
 
   /** Call it before the request leaves, and what it returns after the answer has come. */
-  invoke(process: number, f: string, key: string | null, input: Value): (type: keyof typeof COUNTED, value: Value, by: readonly string[]) => void {
+  invoke(
+    process: number,
+    f: string,
+    key: string | null,
+    input: Value,
+  ): (type: keyof typeof COUNTED, value: Value, by: readonly string[]) => void {
     const index = this.recorder.size
     const write = (type: string, value: Value, by: readonly string[]): number => {
       const time = Math.round(this.elapsedMs() * NS_PER_MS)
-      this.events.push({ index, line: `${JSON.stringify({ process, type, f, key, value, time, ...(by.length > 0 && { by }) })}\n` })
+      this.events.push({
+        index,
+        line: `${JSON.stringify({ process, type, f, key, value, time, ...(by.length > 0 && { by }) })}\n`,
+      })
       return time
     }
     this.recorder.invoke(process, f, key, input, write('invoke', input, []))
@@ -36,7 +44,10 @@ export class Recording {
     }
   }
 
-  /** Records the removal of a key as a write with an unknown outcome, so that no checker takes the reads before it as final. It is not counted. */
+  /**
+   * Records the removal of a key as a write with an unknown outcome, so that no checker takes the reads before it as
+   * final. It is not counted.
+   */
   leaveOpen(process: number, key: string, keepsSiblings: boolean): void {
     const value = keepsSiblings ? { value: 'removed', replaces: [] } : 'removed'
     this.invoke(process, 'put', key, value)('info', value, [])

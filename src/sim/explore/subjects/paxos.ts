@@ -21,14 +21,18 @@ export function paxosSubject(): Subject<PaxosMachine> {
     spent: (kind, bytes) => {
       if (!ANSWERS.includes(kind)) return null
       const message = decodeMessage(bytes)
-      return message !== null && 'ballot' in message ? { epoch: roundOf(message.ballot), isForCandidates: false, isAnswered: false } : null
+      return message !== null && 'ballot' in message
+        ? { epoch: roundOf(message.ballot), isForCandidates: false, isAnswered: false }
+        : null
     },
     claims: (kind, _to, bytes) => {
       const message = kind === 'accept' ? decodeMessage(bytes) : null
       if (message?.kind !== 'accept') return []
-      return message.entries.map(({ slot, ballot, kind: what, data }) => (
-        { about: `slot ${slot} in ballot ${ballot}`, value: `${what} ${toHex(data)}`, epoch: roundOf(ballot) }
-      ))
+      return message.entries.map(({ slot, ballot, kind: what, data }) => ({
+        about: `slot ${slot} in ballot ${ballot}`,
+        value: `${what} ${toHex(data)}`,
+        epoch: roundOf(ballot),
+      }))
     },
     leaderIsComplete: true,
     logsMatch: false,
@@ -38,7 +42,14 @@ export function paxosSubject(): Subject<PaxosMachine> {
 /** Everyone else hears this member, and no one follows a leader: it may stand. */
 function encourage(ids: readonly string[], nodeId: string): Spoken[] {
   const bytes = encodeMessage({
-    kind: 'heartbeat', leads: 0, isQuorumConnected: true, isTrusting: false, hearsYou: true, leader: 0, chosen: 0, last: 0,
+    kind: 'heartbeat',
+    leads: 0,
+    isQuorumConnected: true,
+    isTrusting: false,
+    hearsYou: true,
+    leader: 0,
+    chosen: 0,
+    last: 0,
   })
   return ids.filter((id) => id !== nodeId).map((from) => ({ from, bytes }))
 }

@@ -1,4 +1,7 @@
-/** PBFT in a search. The primary is found by the order of names, and frames bear names and signatures: no renaming is sound. */
+/**
+ * PBFT in a search. The primary is found by the order of names, and frames bear names and signatures: no renaming is
+ * sound.
+ */
 import { toHex } from '../../../core/base'
 import { decodeFrame, encodeBody, encodeStatementFrame, pbftProtocol, type PbftMachine } from '../../../core/pbft'
 import { SimulatedKeys } from '../../signer'
@@ -28,14 +31,22 @@ export function pbftSubject(): Subject<PbftMachine> {
     spent: (kind, bytes) => {
       if (!OF_A_VIEW.includes(kind)) return null
       const message = decodeFrame(bytes)?.message
-      return message !== undefined && 'view' in message ? { epoch: message.view + 1, isForCandidates: false, isAnswered: false } : null
+      return message !== undefined && 'view' in message
+        ? { epoch: message.view + 1, isForCandidates: false, isAnswered: false }
+        : null
     },
     claims: (kind, _to, bytes) => {
       if (!STATEMENTS.includes(kind)) return []
       const message = decodeFrame(bytes)?.message
       if (message === undefined || !('digest' in message && 'view' in message)) return []
       const { view, sequence, digest } = message
-      return [{ about: `the ${kind} of view ${view}, sequence number ${sequence}`, value: toHex(digest).slice(0, DIGEST_DIGITS), epoch: view + 1 }]
+      return [
+        {
+          about: `the ${kind} of view ${view}, sequence number ${sequence}`,
+          value: toHex(digest).slice(0, DIGEST_DIGITS),
+          epoch: view + 1,
+        },
+      ]
     },
     leaderIsComplete: false,
     logsMatch: false,
@@ -44,7 +55,14 @@ export function pbftSubject(): Subject<PbftMachine> {
 
 /** Everyone else is heard, or it would blame itself; nobody signed it, so that nothing follows. */
 function encourage(ids: readonly string[], nodeId: string): Spoken[] {
-  return ids.flatMap((from, sender) => (from === nodeId ? [] : [
-    { from, bytes: encodeStatementFrame(encodeBody(sender, { kind: 'fetch', from: 0 }), new Uint8Array(0), null) },
-  ]))
+  return ids.flatMap((from, sender) =>
+    from === nodeId
+      ? []
+      : [
+          {
+            from,
+            bytes: encodeStatementFrame(encodeBody(sender, { kind: 'fetch', from: 0 }), new Uint8Array(0), null),
+          },
+        ],
+  )
 }

@@ -8,7 +8,10 @@ const ANSWERS = ['vote-response', 'append-response', 'heartbeat-response']
 /** In a later term each is answered by a refusal that names the later term, and nothing else. */
 const REQUESTS = ['vote-request', 'append-request', 'heartbeat-request']
 
-/** `asksFirst`: with pre-votes as they are; else whoever stands has won its pre-vote, which lets more happen and is much smaller. */
+/**
+ * `asksFirst`: with pre-votes as they are; else whoever stands has won its pre-vote, which lets more happen and is much
+ * smaller.
+ */
 export function raftSubject(options: { readonly asksFirst?: boolean } = {}): Subject<RaftMachine> {
   return {
     protocol: () => raftProtocol(),
@@ -27,7 +30,9 @@ export function raftSubject(options: { readonly asksFirst?: boolean } = {}): Sub
     },
     claims: (kind, to, bytes) => {
       const message = kind === 'vote-response' ? decodeMessage(bytes) : null
-      return message?.kind === 'vote-response' && message.granted ? [{ about: `the vote of term ${message.term}`, value: to, epoch: message.term }] : []
+      return message?.kind === 'vote-response' && message.granted
+        ? [{ about: `the vote of term ${message.term}`, value: to, epoch: message.term }]
+        : []
     },
     leaderIsComplete: true,
     logsMatch: true,
@@ -36,5 +41,7 @@ export function raftSubject(options: { readonly asksFirst?: boolean } = {}): Sub
 
 function grantPreVote(kind: string, bytes: Uint8Array): Uint8Array | null {
   const term = decodeMessage(bytes)?.term
-  return kind !== 'pre-vote-request' || term === undefined ? null : encodeMessage({ kind: 'pre-vote-response', term, granted: true })
+  return kind !== 'pre-vote-request' || term === undefined
+    ? null
+    : encodeMessage({ kind: 'pre-vote-response', term, granted: true })
 }

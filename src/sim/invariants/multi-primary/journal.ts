@@ -2,7 +2,13 @@
 import { ByteReader } from '../../../core/base'
 import { covers, EMPTY_VECTOR, join, withDot, type Dot, type Vector } from '../../../core/clock'
 import type { StoreHost } from '../../../core/machine'
-import { decodeMessage, readUpdate, RECORDS, type MultiPrimaryMachine, type Update } from '../../../core/replication/multi-primary'
+import {
+  decodeMessage,
+  readUpdate,
+  RECORDS,
+  type MultiPrimaryMachine,
+  type Update,
+} from '../../../core/replication/multi-primary'
 import type { NodeView } from '../../invariant'
 
 export type Node = NodeView<StoreHost<MultiPrimaryMachine>>
@@ -75,6 +81,6 @@ export class Journal {
     const line = this.#updates.get(update.dot.writer) ?? []
     line[update.dot.number] = update
     this.#updates.set(update.dot.writer, line)
-    this.#byName.set(update.name, [...this.#byName.get(update.name) ?? [], update])
+    this.#byName.set(update.name, [...(this.#byName.get(update.name) ?? []), update])
   }
 }

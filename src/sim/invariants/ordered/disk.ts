@@ -32,4 +32,5 @@ export function diskOf({ durable = [] }: Member): Disk {
 }
 
 /** What lies before the log is in a durable snapshot. */
-export const holds = (node: Member, index: number, epoch: number | undefined): boolean => index < node.machine.inspect.log.firstIndex || diskOf(node).entries[index] === epoch
+export const holds = (node: Member, index: number, epoch: number | undefined): boolean =>
+  index < node.machine.inspect.log.firstIndex || diskOf(node).entries[index] === epoch

@@ -10,29 +10,35 @@ interface Tally {
 }
 
 /** Computed from what acceptors hold on their disks, not from what anyone believes. */
-export const oneValueChosen = eachFact('Consistency: only one value is chosen in a slot', 'Lamport, Paxos Made Simple, section 2.1', () => {
-  const configurations = new DecidedConfigurations()
-  /** By slot and ballot. */
-  const tallies = new Map<string, Tally>()
-  const chosen = new Map<number, Accepted>()
-  return (fact, { id, machine }) => {
-    configurations.begin(machine)
-    if (fact.kind !== 'chosen' && fact.kind !== 'accepted') return null
-    const { slot } = fact.entry
-    const known = chosen.get(slot)
-    if (fact.kind === 'chosen') {
-      configurations.note(fact.entry)
-      if (!known) chosen.set(slot, fact.entry)
-      return known && !isSameValue(known, fact.entry) ? `${id} takes ${named(fact.entry)} for chosen, but ${named(known)} is.` : null
+export const oneValueChosen = eachFact(
+  'Consistency: only one value is chosen in a slot',
+  'Lamport, Paxos Made Simple, section 2.1',
+  () => {
+    const configurations = new DecidedConfigurations()
+    /** By slot and ballot. */
+    const tallies = new Map<string, Tally>()
+    const chosen = new Map<number, Accepted>()
+    return (fact, { id, machine }) => {
+      configurations.begin(machine)
+      if (fact.kind !== 'chosen' && fact.kind !== 'accepted') return null
+      const { slot } = fact.entry
+      const known = chosen.get(slot)
+      if (fact.kind === 'chosen') {
+        configurations.note(fact.entry)
+        if (!known) chosen.set(slot, fact.entry)
+        return known && !isSameValue(known, fact.entry)
+          ? `${id} takes ${named(fact.entry)} for chosen, but ${named(known)} is.`
+          : null
+      }
+      const place = `${slot} ${fact.asked}`
+      const { entry, acceptors } = tallies.get(place) ?? { entry: fact.entry, acceptors: new Set<string>() }
+      tallies.set(place, { entry, acceptors: acceptors.add(id) })
+      if (!configurations.at(slot)?.isQuorum((each) => acceptors.has(each))) return null
+      if (!known) chosen.set(slot, entry)
+      return known && !isSameValue(known, entry) ? `${named(entry)} is chosen, and so is ${named(known)}.` : null
     }
-    const place = `${slot} ${fact.asked}`
-    const { entry, acceptors } = tallies.get(place) ?? { entry: fact.entry, acceptors: new Set<string>() }
-    tallies.set(place, { entry, acceptors: acceptors.add(id) })
-    if (!configurations.at(slot)?.isQuorum((each) => acceptors.has(each))) return null
-    if (!known) chosen.set(slot, entry)
-    return known && !isSameValue(known, entry) ? `${named(entry)} is chosen, and so is ${named(known)}.` : null
-  }
-})
+  },
+)
 
 /** A slot that someone takes for chosen, without a quorum that is known to hold it. */
 interface Unproven {
@@ -63,11 +69,14 @@ export const learnedIsChosen: Invariant<PaxosMachine> = {
     const isProven = (slot: number): boolean => {
       const configuration = configurations.at(slot)
       if (!configuration) return true
-      return [...(tallies.get(slot)?.values() ?? [])].some((acceptors) => configuration.isQuorum((id) => acceptors.has(id)))
+      return [...(tallies.get(slot)?.values() ?? [])].some((acceptors) =>
+        configuration.isQuorum((id) => acceptors.has(id)),
+      )
     }
     const learned = (id: string, entry: Accepted): void => {
       if (entry.slot <= configurations.chosen || unproven.has(entry.slot)) return
-      if (!isProven(entry.slot)) unproven.set(entry.slot, { by: id, entry, unseen: new Set(configurations.at(entry.slot)?.quorum.voters) })
+      if (!isProven(entry.slot))
+        unproven.set(entry.slot, { by: id, entry, unseen: new Set(configurations.at(entry.slot)?.quorum.voters) })
       else tallies.delete(entry.slot)
       configurations.note(entry)
     }

@@ -7,5 +7,17 @@ import { chosenIsSafe, oneValuePerBallot, preparedForSlot, uniqueProposer } from
 import { leaderLease, readIndex } from './reads'
 
 export const paxosInvariants: readonly Invariant<PaxosMachine>[] = [
-  oneValueChosen, learnedIsChosen, promiseRule, uniqueProposer, oneValuePerBallot, preparedForSlot, chosenIsSafe, executedPrefix, monotonic, configurationInForce, trimming, readIndex, leaderLease,
+  oneValueChosen,
+  learnedIsChosen,
+  promiseRule,
+  uniqueProposer,
+  oneValuePerBallot,
+  preparedForSlot,
+  chosenIsSafe,
+  executedPrefix,
+  monotonic,
+  configurationInForce,
+  trimming,
+  readIndex,
+  leaderLease,
 ]

@@ -35,7 +35,8 @@ export const promiseRule: Invariant<PaxosMachine> = {
             return `${node.id} accepts in ballot ${fact.asked}, and has promised ballot ${fact.promised}.`
           }
         }
-        if (grants > now) return `${node.id} grants a lease in ballot ${grants}, and has promised no more than ballot ${now}.`
+        if (grants > now)
+          return `${node.id} grants a lease in ballot ${grants}, and has promised no more than ballot ${now}.`
         return now < held.promised ? `${node.id} has promised ballot ${held.promised}, and goes back to ${now}.` : null
       },
       afterRestart: (node) => rememberedBy(node, of(node.id)),
@@ -45,11 +46,13 @@ export const promiseRule: Invariant<PaxosMachine> = {
 
 function rememberedBy(node: NodeView<PaxosMachine>, { promised, accepted }: Answered): string | null {
   const { inspect } = node.machine
-  if (inspect.promised < promised) return `${node.id} has promised ballot ${promised}, and knows only of ${inspect.promised} after its restart.`
+  if (inspect.promised < promised)
+    return `${node.id} has promised ballot ${promised}, and knows only of ${inspect.promised} after its restart.`
   const { committedIndex } = node.machine.status()
   for (const [slot, entry] of accepted) {
     if (slot <= committedIndex) accepted.delete(slot)
-    else if ((inspect.accepted(slot)?.ballot ?? 0) < entry.ballot) return `${node.id} has accepted ${named(entry)}, and has lost it after its restart.`
+    else if ((inspect.accepted(slot)?.ballot ?? 0) < entry.ballot)
+      return `${node.id} has accepted ${named(entry)}, and has lost it after its restart.`
   }
   return null
 }

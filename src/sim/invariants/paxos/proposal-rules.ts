@@ -3,7 +3,9 @@ import type { Accepted } from '../../../core/paxos'
 import { DecidedConfigurations, eachFact, isSameValue, named } from './value'
 
 export const uniqueProposer = eachFact(
-  'Ballots: one proposer, in one incarnation, for each ballot', 'Lamport, Paxos Made Simple, section 2.5; van Renesse and Altinbuken, section 2.2', () => {
+  'Ballots: one proposer, in one incarnation, for each ballot',
+  'Lamport, Paxos Made Simple, section 2.5; van Renesse and Altinbuken, section 2.2',
+  () => {
     const owners = new Map<number, string>()
     return (fact, { id, incarnation, machine }) => {
       const owner = `${id}, incarnation ${incarnation}`
@@ -18,26 +20,32 @@ export const uniqueProposer = eachFact(
   },
 )
 
-export const oneValuePerBallot = eachFact('One value for each slot and ballot', 'van Renesse and Altinbuken, Paxos Made Moderately Complex, section 2.2 (C1)', () => {
-  const proposed = new Map<string, Accepted>()
-  return (fact, { id }) => {
-    if (fact.kind !== 'proposed') return null
-    const { entry, ballot } = fact
-    const place = `${ballot} ${entry.slot}`
-    const before = proposed.get(place) ?? entry
-    proposed.set(place, entry)
-    return isSameValue(before, entry) ? null : `${id} proposes ${named(entry)}, and ${named(before)} before it.`
-  }
-})
+export const oneValuePerBallot = eachFact(
+  'One value for each slot and ballot',
+  'van Renesse and Altinbuken, Paxos Made Moderately Complex, section 2.2 (C1)',
+  () => {
+    const proposed = new Map<string, Accepted>()
+    return (fact, { id }) => {
+      if (fact.kind !== 'proposed') return null
+      const { entry, ballot } = fact
+      const place = `${ballot} ${entry.slot}`
+      const before = proposed.get(place) ?? entry
+      proposed.set(place, entry)
+      return isSameValue(before, entry) ? null : `${id} proposes ${named(entry)}, and ${named(before)} before it.`
+    }
+  },
+)
 
 export const preparedForSlot = eachFact(
   'Phase 1: a proposer has the promises of a majority of the configuration of every slot that it proposes in',
-  'Lamport, Paxos Made Simple, section 2.2 (P2c); Lamport, Malkhi and Zhou, Reconfiguring a State Machine, section 3', () => {
+  'Lamport, Paxos Made Simple, section 2.2 (P2c); Lamport, Malkhi and Zhou, Reconfiguring a State Machine, section 3',
+  () => {
     const decided = new DecidedConfigurations()
     return (fact, { id, machine }) => {
       decided.begin(machine)
       if (fact.kind === 'chosen') decided.note(fact.entry)
-      // What was proposed before a reign that ended in this turn is looked at no more: who had promised is forgotten with it.
+      // What was proposed before a reign that ended in this turn is looked at no more: who had promised is forgotten
+      // with it.
       if (fact.kind !== 'proposed' || fact.ballot !== machine.inspect.reigns) return null
       const configuration = decided.at(fact.entry.slot)
       if (!configuration || machine.inspect.isPreparedFor(configuration)) return null
@@ -47,7 +55,9 @@ export const preparedForSlot = eachFact(
 )
 
 export const chosenIsSafe = eachFact(
-  'Safety of proposals: above the ballot in which a value is chosen, only that value is proposed', 'Lamport, Paxos Made Simple, section 2.2 (P2b)', () => {
+  'Safety of proposals: above the ballot in which a value is chosen, only that value is proposed',
+  'Lamport, Paxos Made Simple, section 2.2 (P2b)',
+  () => {
     const chosen = new Map<number, Accepted>()
     /** The highest proposal of each slot: a value may be found to be chosen after it was proposed against. */
     const highest = new Map<number, Accepted>()

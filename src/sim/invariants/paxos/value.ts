@@ -1,5 +1,15 @@
-/** What the invariants of Paxos share: the facts of a turn, when two values are the same, and the configuration of a slot. */
-import { ConfigurationHistory, decodeConfiguration, type Accepted, type Configuration, type PaxosFact, type PaxosMachine } from '../../../core/paxos'
+/**
+ * What the invariants of Paxos share: the facts of a turn, when two values are the same, and the configuration of a
+ * slot.
+ */
+import {
+  ConfigurationHistory,
+  decodeConfiguration,
+  type Accepted,
+  type Configuration,
+  type PaxosFact,
+  type PaxosMachine,
+} from '../../../core/paxos'
 import { eachStep, type Invariant, type NodeView, type World } from '../../invariant'
 
 /** In the same slot: proposed first in the same ballot, and equal. */
@@ -9,7 +19,8 @@ export function isSameValue(one: Accepted, other: Accepted): boolean {
   return one.data === other.data || one.data.every((byte, i) => byte === other.data[i])
 }
 
-export const named = ({ slot, ballot, origin, kind }: Accepted): string => `${kind} of ballot ${origin} in slot ${slot}, accepted in ballot ${ballot}`
+export const named = ({ slot, ballot, origin, kind }: Accepted): string =>
+  `${kind} of ballot ${origin} in slot ${slot}, accepted in ballot ${ballot}`
 
 const NO_FACTS: readonly PaxosFact[] = []
 
@@ -27,18 +38,21 @@ export class FactCursor {
 
 /** An invariant that looks at each fact. */
 export const eachFact = (
-  name: string, source: string, begin: (world: World<PaxosMachine>) => (fact: PaxosFact, node: NodeView<PaxosMachine>) => string | null,
-): Invariant<PaxosMachine> => eachStep(name, source, (world) => {
-  const cursor = new FactCursor()
-  const check = begin(world)
-  return (node) => {
-    for (const fact of cursor.fresh(node)) {
-      const broken = check(fact, node)
-      if (broken !== null) return broken
+  name: string,
+  source: string,
+  begin: (world: World<PaxosMachine>) => (fact: PaxosFact, node: NodeView<PaxosMachine>) => string | null,
+): Invariant<PaxosMachine> =>
+  eachStep(name, source, (world) => {
+    const cursor = new FactCursor()
+    const check = begin(world)
+    return (node) => {
+      for (const fact of cursor.fresh(node)) {
+        const broken = check(fact, node)
+        if (broken !== null) return broken
+      }
+      return null
     }
-    return null
-  }
-})
+  })
 
 /** The configurations as the chosen values themselves decide them, whichever member told of them first. */
 export class DecidedConfigurations {
@@ -48,7 +62,9 @@ export class DecidedConfigurations {
   chosen = 0
   readonly #ahead = new Map<number, Accepted>()
 
-  /** To be called before anything is noted: a member that has just started knows the configuration of the first slots. */
+  /**
+   * To be called before anything is noted: a member that has just started knows the configuration of the first slots.
+   */
   begin(machine: PaxosMachine): void {
     if (this.#history) return
     const { options, history } = machine.inspect

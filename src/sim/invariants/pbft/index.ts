@@ -9,6 +9,16 @@ import { stableCheckpoints } from './stable-checkpoints'
 import { tentativeExecution } from './tentative-execution'
 
 export const PBFT_INVARIANTS: readonly Invariant<PbftMachine>[] = [
-  agreement, executionOnce, validity, carriedOver, highestCertificate, watermarks, stableCheckpoints, viewsMonotonic, noContradiction, certificates,
-  tentativeExecution, garbageCollection,
+  agreement,
+  executionOnce,
+  validity,
+  carriedOver,
+  highestCertificate,
+  watermarks,
+  stableCheckpoints,
+  viewsMonotonic,
+  noContradiction,
+  certificates,
+  tentativeExecution,
+  garbageCollection,
 ]

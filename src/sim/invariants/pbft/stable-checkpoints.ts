@@ -3,8 +3,9 @@ import type { Invariant, NodeView } from '../../invariant'
 import { TraceCursor } from './trace-cursor'
 
 /**
- * A checkpoint has one digest on all replicas, computed or taken from another. A stable one is held by a quorum: so many correct replicas at
- * least have executed up to it, or installed it, as a quorum has beside all liars. Whoever vouched for one still has it after a crash.
+ * A checkpoint has one digest on all replicas, computed or taken from another. A stable one is held by a quorum: so
+ * many correct replicas at least have executed up to it, or installed it, as a quorum has beside all liars. Whoever
+ * vouched for one still has it after a crash.
  */
 export const stableCheckpoints: Invariant<PbftMachine> = {
   name: 'Stable Checkpoints',
@@ -25,9 +26,11 @@ export const stableCheckpoints: Invariant<PbftMachine> = {
           if (entry.kind !== 'stable' && entry.kind !== 'checkpointed' && entry.kind !== 'installed') continue
           const known = digests.get(entry.sequence)
           if (known === undefined) digests.set(entry.sequence, entry.digest)
-          else if (known !== entry.digest) return `${node.id}'s checkpoint ${entry.sequence} is of another state than another replica's.`
+          else if (known !== entry.digest)
+            return `${node.id}'s checkpoint ${entry.sequence} is of another state than another replica's.`
           // Noted at once: a crash may take back what was executed before anyone asks.
-          if (!node.isByzantine) reached.set(node.id, Math.max(reached.get(node.id) ?? 0, entry.kind === 'stable' ? 0 : entry.sequence))
+          if (!node.isByzantine)
+            reached.set(node.id, Math.max(reached.get(node.id) ?? 0, entry.kind === 'stable' ? 0 : entry.sequence))
           if (entry.kind !== 'stable') continue
           // Asked for now: some restored a snapshot at their start, some stand in the middle of a turn.
           world.nodes.forEach(follow)

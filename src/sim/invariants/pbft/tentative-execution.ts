@@ -27,9 +27,14 @@ class TentativeExecution implements InvariantCheck<PbftMachine> {
 
   afterStep(node: NodeView<PbftMachine>): string | null {
     for (const entry of this.#cursor.take(node)) {
-      if (entry.kind === 'executed' || entry.kind === 'installed') this.#last.set(node.id, { incarnation: node.incarnation, sequence: entry.sequence })
-      const broken = entry.kind === 'executed-tentatively' ? this.#execute(node, entry)
-        : entry.kind === 'proposed' || entry.kind === 'committed' ? this.#hear(node.id, entry) : null
+      if (entry.kind === 'executed' || entry.kind === 'installed')
+        this.#last.set(node.id, { incarnation: node.incarnation, sequence: entry.sequence })
+      const broken =
+        entry.kind === 'executed-tentatively'
+          ? this.#execute(node, entry)
+          : entry.kind === 'proposed' || entry.kind === 'committed'
+            ? this.#hear(node.id, entry)
+            : null
       if (broken !== null) return broken
     }
     return null
@@ -41,10 +46,20 @@ class TentativeExecution implements InvariantCheck<PbftMachine> {
     const { low } = machine.watermarks
     const told = (this.#told.get(node.id) ?? []).filter(({ sequence }) => sequence > low)
     this.#told.set(node.id, told)
-    const saysAgain = ({ view, sequence, digest }: Batch): boolean => machine.trace.since(0).some((entry) =>
-      entry.kind === 'said' && entry.statement === 'commit' && entry.view === view && entry.sequence === sequence && entry.digest === digest)
+    const saysAgain = ({ view, sequence, digest }: Batch): boolean =>
+      machine.trace
+        .since(0)
+        .some(
+          (entry) =>
+            entry.kind === 'said' &&
+            entry.statement === 'commit' &&
+            entry.view === view &&
+            entry.sequence === sequence &&
+            entry.digest === digest,
+        )
     const lost = told.find((each) => machine.isInView && each.view === machine.view && !saysAgain(each))
-    if (lost) return `${node.id} has lost the certificate on which it executed sequence number ${lost.sequence} tentatively in view ${lost.view}.`
+    if (lost)
+      return `${node.id} has lost the certificate on which it executed sequence number ${lost.sequence} tentatively in view ${lost.view}.`
     return this.afterStep(node)
   }
 
@@ -64,7 +79,12 @@ class TentativeExecution implements InvariantCheck<PbftMachine> {
     const liars = new Set(this.#world.nodes.filter((each) => each.isByzantine).map((each) => each.id))
     if (givers.size + liars.size < node.machine.quorum.size || this.#kept.has(sequence)) return null
     this.#kept.set(sequence, batch)
-    return this.#heard.get(sequence)?.map((each) => contradiction(batch, each, node.id)).find((each) => each !== null) ?? null
+    return (
+      this.#heard
+        .get(sequence)
+        ?.map((each) => contradiction(batch, each, node.id))
+        .find((each) => each !== null) ?? null
+    )
   }
 
   #hear(by: string, { view, sequence, digest }: Batch): string | null {
@@ -82,9 +102,10 @@ function contradiction(kept: Batch, other: Batch, by: string): string | null {
 }
 
 /**
- * A tentative execution comes right behind what is executed for good, and whoever comes back from a crash in the same view still has the
- * certificate that it rests on. What a quorum has executed so in one view, liars with all of them, is what is committed there, and what
- * every later view proposes: a client that was told so by all of them was told the truth.
+ * A tentative execution comes right behind what is executed for good, and whoever comes back from a crash in the same
+ * view still has the certificate that it rests on. What a quorum has executed so in one view, liars with all of them,
+ * is what is committed there, and what every later view proposes: a client that was told so by all of them was told the
+ * truth.
  */
 export const tentativeExecution: Invariant<PbftMachine> = {
   name: 'Accepted Tentative Results Are Kept',

@@ -25,15 +25,18 @@ export class TraceCursor {
 
 /** An invariant that looks at each thing that a correct replica did. */
 export const eachEntry = (
-  name: string, source: string, begin: (world: World<PbftMachine>) => (entry: TraceEntry | Misstep, node: NodeView<PbftMachine>) => string | null,
-): Invariant<PbftMachine> => eachStep(name, source, (world) => {
-  const cursor = new TraceCursor()
-  const check = begin(world)
-  return (node) => {
-    for (const entry of cursor.take(node)) {
-      const broken = check(entry, node)
-      if (broken !== null) return broken
+  name: string,
+  source: string,
+  begin: (world: World<PbftMachine>) => (entry: TraceEntry | Misstep, node: NodeView<PbftMachine>) => string | null,
+): Invariant<PbftMachine> =>
+  eachStep(name, source, (world) => {
+    const cursor = new TraceCursor()
+    const check = begin(world)
+    return (node) => {
+      for (const entry of cursor.take(node)) {
+        const broken = check(entry, node)
+        if (broken !== null) return broken
+      }
+      return null
     }
-    return null
-  }
-})
+  })

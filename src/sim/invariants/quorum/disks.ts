@@ -1,4 +1,7 @@
-/** What the disks of a quorum cluster hold and have ever held, read from their records. All invariants of one run share it. */
+/**
+ * What the disks of a quorum cluster hold and have ever held, read from their records. All invariants of one run share
+ * it.
+ */
 import { ByteReader } from '../../../core/base'
 import { EMPTY_VECTOR, join, type Vector } from '../../../core/clock'
 import type { StoreHost } from '../../../core/machine'
@@ -54,12 +57,15 @@ export class Disks {
 
   /** The states that have become durable since the last step of the node. */
   unread({ id, durable = [] }: Node): readonly Pick<Stored, 'name' | 'state'>[] {
-    return durable.slice(this.#read.get(id) ?? 0).filter(({ type }) => type === RECORDS.state).map(({ payload }) => {
-      const reader = new ByteReader(payload)
-      // The number that the host gave the record.
-      reader.varint()
-      return readEntry(reader)
-    })
+    return durable
+      .slice(this.#read.get(id) ?? 0)
+      .filter(({ type }) => type === RECORDS.state)
+      .map(({ payload }) => {
+        const reader = new ByteReader(payload)
+        // The number that the host gave the record.
+        reader.varint()
+        return readEntry(reader)
+      })
   }
 
   step(node: Node): void {
@@ -81,7 +87,11 @@ export class Disks {
   #note(node: Node, name: string, state: KeyState): void {
     const keys = this.keys(node)
     const before = keys.get(name) ?? NOTHING
-    keys.set(name, { seen: join(before.seen, state.context), stamp: Math.max(before.stamp, highestStamp(state)), versions: state.versions })
+    keys.set(name, {
+      seen: join(before.seen, state.context),
+      stamp: Math.max(before.stamp, highestStamp(state)),
+      versions: state.versions,
+    })
     this.stored.push({ name, before, state })
   }
 }

@@ -6,7 +6,10 @@ import { fingerprintOf } from './logs'
 /** An entry that some node has taken for committed. */
 interface CommittedEntry {
   readonly term: number
-  /** The term of the first node that was seen to take it for committed: the leader that committed it was in this term or before. */
+  /**
+   * The term of the first node that was seen to take it for committed: the leader that committed it was in this term or
+   * before.
+   */
   readonly seenInTerm: number
 }
 
@@ -20,7 +23,10 @@ export class CommittedEntries {
     return this.#entries[index]
   }
 
-  /** Takes in what `node` has newly committed. The first index at which it differs from what was committed before, or null. */
+  /**
+   * Takes in what `node` has newly committed. The first index at which it differs from what was committed before, or
+   * null.
+   */
   look(node: NodeView<RaftMachine>): number | null {
     const { inspect } = node.machine
     const seen = this.#seen.replace(node, inspect.committed) ?? 0
@@ -42,39 +48,56 @@ export class CommittedEntries {
 }
 
 /** A leader moves the commit index only to an entry of its own term; older ones are committed by what follows them. */
-export const commitOfOwnTerm = eachStep<RaftMachine>('Commit of Own Term', 'Ongaro and Ousterhout 2014, section 5.4.2 and figure 8', () => {
-  const seen = new LastSeen<{ readonly ledTerm: number; readonly committed: number }>()
-  return (node) => {
-    const { inspect } = node.machine
-    const { role, term, committed } = inspect
-    const before = seen.replace(node, { ledTerm: role === 'leader' ? term : 0, committed })
-    // Of the same reign before and after: a follower that was just elected may have learned of more in the same step.
-    if (role !== 'leader' || before?.ledTerm !== term || committed <= before.committed || inspect.termOf(committed) === term) return null
-    return `${node.id}, which leads term ${term}, committed entry ${committed} of term ${inspect.termOf(committed)}`
-  }
-})
+export const commitOfOwnTerm = eachStep<RaftMachine>(
+  'Commit of Own Term',
+  'Ongaro and Ousterhout 2014, section 5.4.2 and figure 8',
+  () => {
+    const seen = new LastSeen<{ readonly ledTerm: number; readonly committed: number }>()
+    return (node) => {
+      const { inspect } = node.machine
+      const { role, term, committed } = inspect
+      const before = seen.replace(node, { ledTerm: role === 'leader' ? term : 0, committed })
+      // Of the same reign before and after: a follower that was just elected may have learned of more in the same step.
+      if (
+        role !== 'leader' ||
+        before?.ledTerm !== term ||
+        committed <= before.committed ||
+        inspect.termOf(committed) === term
+      )
+        return null
+      return `${node.id}, which leads term ${term}, committed entry ${committed} of term ${inspect.termOf(committed)}`
+    }
+  },
+)
 
-/** If an entry is committed in a given term, it will be present in the logs of the leaders for all higher-numbered terms. */
-export const leaderCompleteness = eachStep<RaftMachine>('Leader Completeness', 'Ongaro and Ousterhout 2014, figure 3; section 5.4', () => {
-  const committed = new CommittedEntries()
-  const terms = new Map<string, number>()
-  return (node) => {
-    const { inspect } = node.machine
-    const { role, term } = inspect
-    if (role === 'leader' && terms.get(node.id) !== term) {
-      terms.set(node.id, term)
-      // What it has committed itself is the business of LogInv.
-      for (let index = Math.max(inspect.committed + 1, inspect.firstIndex); index <= committed.last; index++) {
-        const entry = committed.at(index)
-        if (entry !== undefined && entry.seenInTerm < term && inspect.termOf(index) !== entry.term) {
-          return `${node.id} leads term ${term} without entry ${index} of term ${entry.term}, which is committed`
+/**
+ * If an entry is committed in a given term, it will be present in the logs of the leaders for all higher-numbered
+ * terms.
+ */
+export const leaderCompleteness = eachStep<RaftMachine>(
+  'Leader Completeness',
+  'Ongaro and Ousterhout 2014, figure 3; section 5.4',
+  () => {
+    const committed = new CommittedEntries()
+    const terms = new Map<string, number>()
+    return (node) => {
+      const { inspect } = node.machine
+      const { role, term } = inspect
+      if (role === 'leader' && terms.get(node.id) !== term) {
+        terms.set(node.id, term)
+        // What it has committed itself is the business of LogInv.
+        for (let index = Math.max(inspect.committed + 1, inspect.firstIndex); index <= committed.last; index++) {
+          const entry = committed.at(index)
+          if (entry !== undefined && entry.seenInTerm < term && inspect.termOf(index) !== entry.term) {
+            return `${node.id} leads term ${term} without entry ${index} of term ${entry.term}, which is committed`
+          }
         }
       }
+      committed.look(node)
+      return null
     }
-    committed.look(node)
-    return null
-  }
-})
+  },
+)
 
 /** Committed prefixes of any two members never conflict. */
 export const logInv = eachStep<RaftMachine>('LogInv', 'TLA+ specification of etcd-io/raft', () => {
@@ -86,38 +109,57 @@ export const logInv = eachStep<RaftMachine>('LogInv', 'TLA+ specification of etc
   }
 })
 
-/** If a server has applied a log entry at a given index, no other server will ever apply a different log entry for the same index. */
-export const stateMachineSafety = eachStep<RaftMachine>('State Machine Safety', 'Ongaro and Ousterhout 2014, figure 3; section 5.4.3', () => {
-  const applied: ({ readonly term: number; fingerprint: number | null } | undefined)[] = []
-  const seen = new LastSeen<number>()
-  return (node) => {
-    const { inspect } = node.machine
-    const from = (seen.replace(node, inspect.applied) ?? 0) + 1
-    for (let index = Math.max(from, inspect.firstIndex); index <= inspect.applied; index++) {
-      const term = inspect.termOf(index)
-      if (term === undefined) continue
-      const fingerprint = fingerprintOf(inspect.entryInMemory(index))
-      const before = (applied[index] ??= { term, fingerprint })
-      const isOther = before.term !== term || (fingerprint !== null && before.fingerprint !== null && fingerprint !== before.fingerprint)
-      if (isOther) return `${node.id} applied entry ${index} of term ${term}; another node had applied one of term ${before.term} there`
-      before.fingerprint ??= fingerprint
+/**
+ * If a server has applied a log entry at a given index, no other server will ever apply a different log entry for the
+ * same index.
+ */
+export const stateMachineSafety = eachStep<RaftMachine>(
+  'State Machine Safety',
+  'Ongaro and Ousterhout 2014, figure 3; section 5.4.3',
+  () => {
+    const applied: ({ readonly term: number; fingerprint: number | null } | undefined)[] = []
+    const seen = new LastSeen<number>()
+    return (node) => {
+      const { inspect } = node.machine
+      const from = (seen.replace(node, inspect.applied) ?? 0) + 1
+      for (let index = Math.max(from, inspect.firstIndex); index <= inspect.applied; index++) {
+        const term = inspect.termOf(index)
+        if (term === undefined) continue
+        const fingerprint = fingerprintOf(inspect.entryInMemory(index))
+        const before = (applied[index] ??= { term, fingerprint })
+        const isOther =
+          before.term !== term ||
+          (fingerprint !== null && before.fingerprint !== null && fingerprint !== before.fingerprint)
+        if (isOther)
+          return `${node.id} applied entry ${index} of term ${term}; another node had applied one of term ${before.term} there`
+        before.fingerprint ??= fingerprint
+      }
+      return null
     }
-    return null
-  }
-})
+  },
+)
 
 /** One figure never goes back while a node runs. */
-const neverBack = (name: string, figure: 'term' | 'committed' | 'applied', source: string): Invariant<RaftMachine> => eachStep(name, source, () => {
-  const seen = new LastSeen<number>()
-  return (node) => {
-    const value = node.machine.inspect[figure]
-    const before = seen.replace(node, value) ?? 0
-    return value < before ? `the ${figure} of ${node.id} went back from ${before} to ${value}` : null
-  }
-})
+const neverBack = (name: string, figure: 'term' | 'committed' | 'applied', source: string): Invariant<RaftMachine> =>
+  eachStep(name, source, () => {
+    const seen = new LastSeen<number>()
+    return (node) => {
+      const value = node.machine.inspect[figure]
+      const before = seen.replace(node, value) ?? 0
+      return value < before ? `the ${figure} of ${node.id} went back from ${before} to ${value}` : null
+    }
+  })
 
-export const commitMonotonic = neverBack('Monotonic Commit', 'committed', 'Ongaro and Ousterhout 2014, figure 2: commitIndex increases monotonically')
-export const appliedMonotonic = neverBack('Monotonic Applied', 'applied', 'Ongaro and Ousterhout 2014, figure 2: lastApplied increases monotonically')
+export const commitMonotonic = neverBack(
+  'Monotonic Commit',
+  'committed',
+  'Ongaro and Ousterhout 2014, figure 2: commitIndex increases monotonically',
+)
+export const appliedMonotonic = neverBack(
+  'Monotonic Applied',
+  'applied',
+  'Ongaro and Ousterhout 2014, figure 2: lastApplied increases monotonically',
+)
 
 const FIGURE_2 = 'Ongaro and Ousterhout 2014, figure 2: currentTerm and votedFor are on stable storage before an answer'
 
@@ -136,7 +178,8 @@ export const termMonotonic: Invariant<RaftMachine> = {
       afterRestart: ({ id, machine: { inspect } }) => {
         const { term, vote } = durable.get(id) ?? { term: 0, vote: null }
         if (inspect.term < term) return `${id} came back in term ${inspect.term}; term ${term} had been durable`
-        if (inspect.term === term && vote !== null && inspect.vote !== vote) return `${id} came back without its vote for ${vote} in term ${term}`
+        if (inspect.term === term && vote !== null && inspect.vote !== vote)
+          return `${id} came back without its vote for ${vote} in term ${term}`
         return null
       },
     }
@@ -155,13 +198,19 @@ interface Reads {
 }
 
 /**
- * A read is answered from a state that holds at least what any member had committed before the read was asked for: nothing else could have been
- * acknowledged by then.
+ * A read is answered from a state that holds at least what any member had committed before the read was asked for:
+ * nothing else could have been acknowledged by then.
  */
 export const readIndex = eachStep<RaftMachine>('Read Index', 'Ongaro 2014 (thesis), section 6.4', () => {
   let newest = 0
   const seen = new Map<string, Reads>()
-  return ({ id, incarnation, machine: { inspect: { readsAsked, servedReads, committed } } }) => {
+  return ({
+    id,
+    incarnation,
+    machine: {
+      inspect: { readsAsked, servedReads, committed },
+    },
+  }) => {
     let reads = seen.get(id)
     if (reads?.incarnation !== incarnation) seen.set(id, (reads = { incarnation, asked: 0, bounds: [] }))
     if (readsAsked > reads.asked) {

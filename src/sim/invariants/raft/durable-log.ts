@@ -41,7 +41,8 @@ export class DurableLog {
       const head = decodeEnd(payload)?.head
       const base = head ? decodeSnapshotMeta(head.index, head.meta) : null
       if (base === null || base.index <= this.#base) return
-      // Entries after the last one of the snapshot stay if the log has that one, or if it was given back for an earlier snapshot.
+      // Entries after the last one of the snapshot stay if the log has that one, or if it was given back for an earlier
+      // snapshot.
       const held = this.#terms[base.index] ?? (this.#terms.length > base.index ? base.term : undefined)
       if (held !== base.term) return this.#beginAnew(base.index, base.term)
       this.#base = base.index

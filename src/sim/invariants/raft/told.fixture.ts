@@ -1,13 +1,28 @@
 /** Nodes that are whatever a story says, and what an invariant says of them. */
 import type { LogRecord } from '../../../core/machine'
-import { encodeEntries, RECORD_TYPES, type Configuration, type Entry, type PeerView, type RaftInspector, type RaftMachine } from '../../../core/raft'
+import {
+  encodeEntries,
+  RECORD_TYPES,
+  type Configuration,
+  type Entry,
+  type PeerView,
+  type RaftInspector,
+  type RaftMachine,
+} from '../../../core/raft'
 import type { NodeView } from '../../invariant'
 import { RAFT_INVARIANTS } from './index'
 
 export const CONFIGURATION: Configuration = {
-  members: ['a', 'b', 'c'].map((id) => ({ id, name: id, address: id, kind: 'voter', promote: false })), outgoing: null, isForced: false,
+  members: ['a', 'b', 'c'].map((id) => ({ id, name: id, address: id, kind: 'voter', promote: false })),
+  outgoing: null,
+  isForced: false,
 }
-export const entry = (index: number, term: number, text = 'x'): Entry => ({ index, term, kind: 'command', data: Uint8Array.from(text, (char) => char.charCodeAt(0)) })
+export const entry = (index: number, term: number, text = 'x'): Entry => ({
+  index,
+  term,
+  kind: 'command',
+  data: Uint8Array.from(text, (char) => char.charCodeAt(0)),
+})
 
 /** A node that is whatever the story says. */
 export class Told {
@@ -44,10 +59,18 @@ export class Told {
     this.id = id
   }
 
-  get configuration(): Configuration { return this.placed.configuration }
-  get lastIndex(): number { return this.log.length }
-  termOf(index: number): number | undefined { return index === 0 ? 0 : this.log[index - 1]?.term }
-  entryInMemory(index: number): Entry | undefined { return this.log[index - 1] }
+  get configuration(): Configuration {
+    return this.placed.configuration
+  }
+  get lastIndex(): number {
+    return this.log.length
+  }
+  termOf(index: number): number | undefined {
+    return index === 0 ? 0 : this.log[index - 1]?.term
+  }
+  entryInMemory(index: number): Entry | undefined {
+    return this.log[index - 1]
+  }
 
   write(...entries: Entry[]): this {
     for (const each of entries) {
@@ -70,14 +93,23 @@ export class Told {
   get view(): NodeView<RaftMachine> {
     const records = (): readonly LogRecord[] => this.#records()
     return {
-      id: this.id, incarnation: this.incarnation, isUp: this.isUp, isByzantine: false, machine: { inspect: this } as unknown as RaftMachine,
-      get durable() { return records() },
+      id: this.id,
+      incarnation: this.incarnation,
+      isUp: this.isUp,
+      isByzantine: false,
+      machine: { inspect: this } as unknown as RaftMachine,
+      get durable() {
+        return records()
+      },
     }
   }
 }
 
 /** Runs a story: what the named invariant says of its last step; all steps before must please it. */
-export function judge(name: string, tell: (nodes: Record<'a' | 'b' | 'c', Told>, step: (node: Told) => void, restart: (node: Told) => void) => void): string | null {
+export function judge(
+  name: string,
+  tell: (nodes: Record<'a' | 'b' | 'c', Told>, step: (node: Told) => void, restart: (node: Told) => void) => void,
+): string | null {
   const invariant = RAFT_INVARIANTS.find((each) => each.name === name)
   if (!invariant) throw new Error(`no invariant ${name}`)
   const nodes = { a: new Told('a'), b: new Told('b'), c: new Told('c') }
@@ -87,9 +119,15 @@ export function judge(name: string, tell: (nodes: Record<'a' | 'b' | 'c', Told>,
     if (said !== null) throw new Error(`an earlier step did not please it: ${said}`)
     said = answer
   }
-  tell(nodes, (node) => { next(check.afterStep(node.view)) }, (node) => {
-    node.incarnation++
-    next(check.afterRestart?.(node.view) ?? null)
-  })
+  tell(
+    nodes,
+    (node) => {
+      next(check.afterStep(node.view))
+    },
+    (node) => {
+      node.incarnation++
+      next(check.afterRestart?.(node.view) ?? null)
+    },
+  )
   return said
 }

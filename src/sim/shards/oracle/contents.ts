@@ -16,7 +16,8 @@ export interface Change {
 }
 
 /** The clients of drawn plans write each mark once: `client.serial-`, or `saga/step/direction-`. */
-export const marksIn = (value: string | null): readonly string[] => value?.match(/(?:\d+\.\d+|saga\d+\/\d+\/(?:un)?do)-/g) ?? []
+export const marksIn = (value: string | null): readonly string[] =>
+  value?.match(/(?:\d+\.\d+|saga\d+\/\d+\/(?:un)?do)-/g) ?? []
 export const keyIn = (name: Name): string => name.slice(name.indexOf(' ') + 1)
 export const nameOf = ({ kind, key }: Exclude<Operation, { kind: 'transact' }> | TransactionWrite): Name =>
   `${kind === 'add' ? 'counter' : kind === 'enqueue' || kind === 'dequeue' ? 'queue' : 'key'} ${key}`
@@ -28,7 +29,11 @@ export function read({ objects: { pairs, counters, queues } }: ShardMachine, nam
   const key = keyIn(name)
   if (name.startsWith('key')) return textOf(pairs.get(key))
   if (name.startsWith('counter')) return counters.get(key) === 0 ? null : String(counters.get(key))
-  return Array.from({ length: queues.length(key) }, (_, at) => textOf(queues.item(key, queues.taken(key) + at + 1))).join('') || null
+  return (
+    Array.from({ length: queues.length(key) }, (_, at) => textOf(queues.item(key, queues.taken(key) + at + 1))).join(
+      '',
+    ) || null
+  )
 }
 
 export class Contents {
@@ -50,13 +55,15 @@ export class Contents {
   /** Returns the marks that the change has written. */
   changed(group: number, { name, before, after }: Change): readonly string[] {
     const slot = slotOf(keyIn(name))
-    if (this.ownerOf(slot) !== group) this.#fail('One Owner', `Group ${group} changes ${name}, and does not own its slot ${slot}.`)
+    if (this.ownerOf(slot) !== group)
+      this.#fail('One Owner', `Group ${group} changes ${name}, and does not own its slot ${slot}.`)
     this.#compare(group, name, before)
     this.#truth.set(name, { slot, value: after })
     const written = [...marksIn(after)]
     for (const old of marksIn(before)) if (written.includes(old)) written.splice(written.indexOf(old), 1)
     for (const mark of written.filter((each) => !each.startsWith('saga'))) {
-      if (this.#marks.has(mark)) this.#fail('Exactly-Once', `Group ${group} writes ${mark} to ${name}, which was written before.`)
+      if (this.#marks.has(mark))
+        this.#fail('Exactly-Once', `Group ${group} writes ${mark} to ${name}, which was written before.`)
       this.#marks.add(mark)
     }
     return written
@@ -75,7 +82,8 @@ export class Contents {
       if (owns) gained.add(slot)
       else lost++
     }
-    if (gained.size > 0) for (const [name, { slot }] of this.#truth) if (gained.has(slot)) this.#compare(group, name, read(machine, name))
+    if (gained.size > 0)
+      for (const [name, { slot }] of this.#truth) if (gained.has(slot)) this.#compare(group, name, read(machine, name))
     return gained.size - lost
   }
 
@@ -100,7 +108,10 @@ export class Contents {
     const truth = this.#truth.get(name)?.value ?? null
     if (value === truth) return
     const isBack = value?.endsWith(truth ?? '') === true
-    this.#fail(isBack ? 'Nothing Back' : 'Nothing Lost', `In group ${group}, ${name} holds ${value ?? 'nothing'}, and must hold ${truth ?? 'nothing'}.`)
+    this.#fail(
+      isBack ? 'Nothing Back' : 'Nothing Lost',
+      `In group ${group}, ${name} holds ${value ?? 'nothing'}, and must hold ${truth ?? 'nothing'}.`,
+    )
   }
 
   #fail(invariant: string, message: string): void {

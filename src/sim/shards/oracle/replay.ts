@@ -1,8 +1,18 @@
-/** Applies each entry to a state of its own as soon as the first member has applied it, and hands what that changed to the models. */
+/**
+ * Applies each entry to a state of its own as soon as the first member has applied it, and hands what that changed to
+ * the models.
+ */
 import { present } from '../../../core/base'
 import type { ShardTable } from '../../../core/observation'
 import {
-  CONFIGURATION_GROUP, ConfigurationMachine, decodeLedgerRequest, decodeStep, ShardMachine, slotsIn, type LedgerRequest, type Step as MoveStep,
+  CONFIGURATION_GROUP,
+  ConfigurationMachine,
+  decodeLedgerRequest,
+  decodeStep,
+  ShardMachine,
+  slotsIn,
+  type LedgerRequest,
+  type Step as MoveStep,
 } from '../../../core/shards'
 import { decodeCommand, decodeReply } from '../../../core/statemachine'
 import { SOURCES } from '../../ledger'
@@ -23,7 +33,12 @@ interface Log {
 }
 
 function namedBy(command: Uint8Array, request: LedgerRequest | null): readonly Name[] {
-  if (request !== null) return request.kind === 'saga-step' ? writtenBy(request.transaction) : request.kind === 'prepare' ? writtenBy(request.part) : []
+  if (request !== null)
+    return request.kind === 'saga-step'
+      ? writtenBy(request.transaction)
+      : request.kind === 'prepare'
+        ? writtenBy(request.part)
+        : []
   const decoded = decodeCommand(command)
   if (decoded === null || !('operation' in decoded)) return []
   return decoded.operation.kind === 'transact' ? writtenBy(decoded.operation.transaction) : [nameOf(decoded.operation)]
@@ -66,23 +81,38 @@ export class Oracle implements Watcher {
     const log = this.#logOf(group)
     const [print, replyPrint] = [fingerprint(command), fingerprint(reply)]
     const differs = (what: string): void => {
-      cluster.fail({ invariant: 'State Machine Safety', source: SOURCES.stateMachineSafety, message: `${node.id} ${what} entry ${index} of ${groupInWords(group)} than was before.` }, node.id)
+      cluster.fail(
+        {
+          invariant: 'State Machine Safety',
+          source: SOURCES.stateMachineSafety,
+          message: `${node.id} ${what} entry ${index} of ${groupInWords(group)} than was before.`,
+        },
+        node.id,
+      )
     }
     const known = log.prints.get(index)
     if (known?.command === print) return known.reply === replyPrint ? undefined : differs('gives another answer to')
     if (known !== undefined) differs('applies another command as')
     cluster.trace.counts.invariantEvaluations++
     log.prints.set(index, { command: print, reply: replyPrint })
-    const own = log.machine instanceof ShardMachine ? this.#applyToShard(log.machine, command, reply) : this.#applyToTable(log.machine, command)
+    const own =
+      log.machine instanceof ShardMachine
+        ? this.#applyToShard(log.machine, command, reply)
+        : this.#applyToTable(log.machine, command)
     if (fingerprint(own) !== replyPrint) differs('gives another answer to')
     // A group whose disks lied has gone on from an earlier state.
-    if (known !== undefined || fingerprint(own) !== replyPrint) log.machine.restore(present(node.machines.get(group), 'the group runs').snapshot())
+    if (known !== undefined || fingerprint(own) !== replyPrint)
+      log.machine.restore(present(node.machines.get(group), 'the group runs').snapshot())
     this.#copyLate(group, command)
   }
 
   #logOf(group: number): Log {
     const { firstTable } = this.#cluster
-    const log = this.#logs.get(group) ?? { machine: group === CONFIGURATION_GROUP ? new ConfigurationMachine(firstTable) : new ShardMachine(group, firstTable), prints: new Map() }
+    const log = this.#logs.get(group) ?? {
+      machine:
+        group === CONFIGURATION_GROUP ? new ConfigurationMachine(firstTable) : new ShardMachine(group, firstTable),
+      prints: new Map(),
+    }
     this.#logs.set(group, log)
     return log
   }
@@ -93,7 +123,11 @@ export class Oracle implements Watcher {
     if (lateMs === null) return
     cluster.trace.did('late-copy')
     const copy = command.slice()
-    cluster.call(cluster.nowMs + lateMs, () => { cluster.leaderOf(group)?.turn((member) => { member.driverOf(group)?.propose(copy, () => undefined) }) })
+    cluster.call(cluster.nowMs + lateMs, () => {
+      cluster.leaderOf(group)?.turn((member) => {
+        member.driverOf(group)?.propose(copy, () => undefined)
+      })
+    })
   }
 
   #applyToTable(machine: ConfigurationMachine, command: Uint8Array): Uint8Array {
@@ -130,7 +164,11 @@ export class Oracle implements Watcher {
     const first = this.#answers.get(name) ?? { print, kind }
     this.#answers.set(name, first)
     if (first.print === print) return
-    this.#cluster.fail({ invariant: 'Exactly-Once', source: SOURCES.exactlyOnce, message: `Group ${group} answered a write with ${first.kind}, and answers its copy differently: ${kind}.` })
+    this.#cluster.fail({
+      invariant: 'Exactly-Once',
+      source: SOURCES.exactlyOnce,
+      message: `Group ${group} answered a write with ${first.kind}, and answers its copy differently: ${kind}.`,
+    })
   }
 
   #moved(machine: ShardMachine, step: MoveStep): void {
@@ -144,14 +182,37 @@ export class Oracle implements Watcher {
     const owns = move !== undefined && machine.owns(slotsIn(move.slots)[0] ?? 0)
     switch (step.kind) {
       case 'receive':
-      case 'send': tell(step.kind, `begins to ${step.kind} move ${step.id}`); break
-      case 'load': tell(owns ? 'own' : 'page', `takes a page of ${step.page.entries.length} entries${owns ? ', finds its copy equal, and owns the slots' : ''}`); break
-      case 'freeze': tell('freeze', owns ? 'closes the slots to new transactions: one still holds keys' : 'freezes the slots, and answers "moved" from now on'); break
-      case 'refuse': tell('refuse', `refuses move ${step.id} for good`); break
-      case 'thaw': tell('thaw', `ends move ${step.id}, and keeps the slots`); break
-      case 'forget': tell('forget', 'forgets the keys that it does not own'); break
-      case 'reopen': tell(null, 'opens the slots to transactions again'); break
-      case 'settle': tell(null, `takes version ${step.version} of its slots from the table`)
+      case 'send':
+        tell(step.kind, `begins to ${step.kind} move ${step.id}`)
+        break
+      case 'load':
+        tell(
+          owns ? 'own' : 'page',
+          `takes a page of ${step.page.entries.length} entries${owns ? ', finds its copy equal, and owns the slots' : ''}`,
+        )
+        break
+      case 'freeze':
+        tell(
+          'freeze',
+          owns
+            ? 'closes the slots to new transactions: one still holds keys'
+            : 'freezes the slots, and answers "moved" from now on',
+        )
+        break
+      case 'refuse':
+        tell('refuse', `refuses move ${step.id} for good`)
+        break
+      case 'thaw':
+        tell('thaw', `ends move ${step.id}, and keeps the slots`)
+        break
+      case 'forget':
+        tell('forget', 'forgets the keys that it does not own')
+        break
+      case 'reopen':
+        tell(null, 'opens the slots to transactions again')
+        break
+      case 'settle':
+        tell(null, `takes version ${step.version} of its slots from the table`)
     }
     if (step.kind !== 'settle' && step.kind !== 'forget') cluster.movedAtMs = cluster.nowMs
     const gained = this.contents.serves(machine)

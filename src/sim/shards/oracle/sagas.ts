@@ -1,4 +1,7 @@
-/** The steps of a saga that take effect are all of them, or a prefix that is undone in reverse, each once. Each step writes a mark that names it. */
+/**
+ * The steps of a saga that take effect are all of them, or a prefix that is undone in reverse, each once. Each step
+ * writes a mark that names it.
+ */
 import type { LedgerRequest } from '../../../core/shards'
 import type { ShardCluster } from '../cluster'
 import type { Step } from '../plan'
@@ -12,7 +15,8 @@ interface Followed {
   undone: number
 }
 
-export const sagaMark = (saga: number, step: number, direction: 'do' | 'undo'): string => `saga${saga}/${step}/${direction}-`
+export const sagaMark = (saga: number, step: number, direction: 'do' | 'undo'): string =>
+  `saga${saga}/${step}/${direction}-`
 
 export class Sagas {
   readonly #cluster: ShardCluster
@@ -34,7 +38,10 @@ export class Sagas {
     if (saga === undefined) return
     const { done, undone } = saga
     const isInTurn = direction === 'do' ? undone === 0 && Number(at) === done : Number(at) === done - 1 - undone
-    if (!isInTurn) this.#fail(`Saga ${number}: the ${direction} of step ${at} takes effect after ${done} steps were done and ${undone} undone.`)
+    if (!isInTurn)
+      this.#fail(
+        `Saga ${number}: the ${direction} of step ${at} takes effect after ${done} steps were done and ${undone} undone.`,
+      )
     saga[direction === 'do' ? 'done' : 'undone']++
   }
 
@@ -42,30 +49,48 @@ export class Sagas {
   told(number: number, outcome: 'done' | 'undone' | 'failed'): void {
     const { steps, done, undone } = this.#followed[number] as Followed
     if (outcome !== 'failed') this.#cluster.trace.did(`saga-${outcome}`)
-    const isTrue = outcome === 'done' ? done === steps && undone === 0 : outcome === 'undone' ? undone === done : done === 0
-    if (!isTrue) this.#fail(`Saga ${number}: its client is told ${outcome} after ${done} of ${steps} steps were done and ${undone} undone.`)
+    const isTrue =
+      outcome === 'done' ? done === steps && undone === 0 : outcome === 'undone' ? undone === done : done === 0
+    if (!isTrue)
+      this.#fail(
+        `Saga ${number}: its client is told ${outcome} after ${done} of ${steps} steps were done and ${undone} undone.`,
+      )
   }
 
   /** To be called once no group has work left. */
   judgeEnds(): void {
     for (const [number, { steps, failsAt, done, undone }] of this.#followed.entries()) {
       const isWhole = failsAt < steps ? done === failsAt && undone === done : done === steps && undone === 0
-      if (done > 0 && !isWhole) this.#fail(`Saga ${number} has ended with ${done} of ${steps} steps done and ${undone} undone.`)
+      if (done > 0 && !isWhole)
+        this.#fail(`Saga ${number} has ended with ${done} of ${steps} steps done and ${undone} undone.`)
     }
   }
 
   /** Tells the step, and begins what waits for it. */
   applied(group: number, request: LedgerRequest, changes: readonly Change[]): void {
     const step = (name: Step, text: string, part: 'coordinator' | 'participant'): void => {
-      this.#cluster.tell('step', `Group ${group} ${text}`, { group, step: name, keys: changes.map((change) => keyIn(change.name)) })
+      this.#cluster.tell('step', `Group ${group} ${text}`, {
+        group,
+        step: name,
+        keys: changes.map((change) => keyIn(change.name)),
+      })
       this.#cluster.steps.happened(name, { stepping: group, [part]: group })
     }
-    if (request.kind === 'saga-begin' && this.#begun.size < this.#begun.add(request.id).size) step('saga-begin', `logs the beginning of ${request.id}`, 'coordinator')
+    if (request.kind === 'saga-begin' && this.#begun.size < this.#begun.add(request.id).size)
+      step('saga-begin', `logs the beginning of ${request.id}`, 'coordinator')
     else if (request.kind === 'saga-step' && changes.length > 0) {
       const words = changes.map(({ name, after }) => `${keyIn(name)} holds ${after ?? 'nothing'}`).join(', ')
-      step(request.isUndo ? 'saga-undo' : 'saga-do', `${request.isUndo ? 'undoes' : 'does'} a step: ${words}`, 'participant')
+      step(
+        request.isUndo ? 'saga-undo' : 'saga-do',
+        `${request.isUndo ? 'undoes' : 'does'} a step: ${words}`,
+        'participant',
+      )
     } else if (request.kind === 'saga-note') {
-      step('saga-note', `logs that the step ${request.isDone ? 'took effect' : request.failure ? `failed: ${request.failure.why} of ${request.failure.key}` : 'had no effect'}`, 'coordinator')
+      step(
+        'saga-note',
+        `logs that the step ${request.isDone ? 'took effect' : request.failure ? `failed: ${request.failure.why} of ${request.failure.key}` : 'had no effect'}`,
+        'coordinator',
+      )
     }
   }
 

@@ -22,16 +22,29 @@ interface RealCluster {
 
 async function startEtcd(): Promise<RealCluster> {
   const etcd = await EtcdTestCluster.start({ isCalm: true })
-  return { target: () => ({ engine: 'etcd', endpoints: etcd.endpoints.slice(0, 1), tls: null, auth: null }), breakOne: () => etcd.kill('n3'), close: () => etcd.close() }
+  return {
+    target: () => ({ engine: 'etcd', endpoints: etcd.endpoints.slice(0, 1), tls: null, auth: null }),
+    breakOne: () => etcd.kill('n3'),
+    close: () => etcd.close(),
+  }
 }
 
 /** Its primary does not tell on which ports the standbys listen, and from behind a tunnel nothing else does. */
 async function startPostgres(): Promise<RealCluster> {
   const postgres = await PostgresCluster.start()
-  return { target: () => ({ ...postgres.target(), endpoints: NAMES.map((name) => postgres.endpoint(name)) }), breakOne: () => postgres.breakOne(), close: () => postgres.close() }
+  return {
+    target: () => ({ ...postgres.target(), endpoints: NAMES.map((name) => postgres.endpoint(name)) }),
+    breakOne: () => postgres.breakOne(),
+    close: () => postgres.close(),
+  }
 }
 
-const kind = (name: string, members: number, isInstalled: () => boolean, start: () => Promise<RealCluster>) => ({ name, members, isInstalled, start })
+const kind = (name: string, members: number, isInstalled: () => boolean, start: () => Promise<RealCluster>) => ({
+  name,
+  members,
+  isInstalled,
+  start,
+})
 
 export const KINDS = [
   kind('etcd', 3, etcdInstalled, startEtcd),

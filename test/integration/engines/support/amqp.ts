@@ -1,4 +1,7 @@
-/** As much of AMQP 0-9-1 as one confirmed publish takes. Unlike the management API, it is blocked by alarms as applications are. */
+/**
+ * As much of AMQP 0-9-1 as one confirmed publish takes. Unlike the management API, it is blocked by alarms as
+ * applications are.
+ */
 import { connect } from 'node:net'
 
 const HEADER_BYTES = 7
@@ -27,7 +30,8 @@ export async function publish(port: number, vhost: string, queue: string, timeou
     '20.11': [method(1, 85, 10, Buffer.of(0))],
     '85.11': [
       method(1, 60, 40, short(0), text(''), text(queue), Buffer.of(1)),
-      frame(2, 1, short(60), short(0), long(0), long(1), short(0)), frame(3, 1, Buffer.from('x')),
+      frame(2, 1, short(60), short(0), long(0), long(1), short(0)),
+      frame(3, 1, Buffer.from('x')),
     ],
   }
   const socket = connect({ host: '127.0.0.1', port, noDelay: true, signal: AbortSignal.timeout(timeoutMs) })
@@ -37,7 +41,8 @@ export async function publish(port: number, vhost: string, queue: string, timeou
     for await (const part of socket as AsyncIterable<Buffer>) {
       rest = Buffer.concat([rest, part])
       while (rest.length >= HEADER_BYTES && rest.length > HEADER_BYTES + rest.readUInt32BE(3)) {
-        const name = rest[0] === METHOD ? `${rest.readUInt16BE(HEADER_BYTES)}.${rest.readUInt16BE(HEADER_BYTES + 2)}` : ''
+        const name =
+          rest[0] === METHOD ? `${rest.readUInt16BE(HEADER_BYTES)}.${rest.readUInt16BE(HEADER_BYTES + 2)}` : ''
         const reply = replies[name]
         // 60.80 is basic.ack.
         if (reply === undefined) return name === '60.80'

@@ -1,11 +1,17 @@
-/** Three members of MariaDB with Galera on loopback. They begin with copies of one data folder, so none needs a full state transfer. */
+/**
+ * Three members of MariaDB with Galera on loopback. They begin with copies of one data folder, so none needs a full
+ * state transfer.
+ */
 import { chmodSync } from 'node:fs'
 import { commandsOfReadme, COPIER, MariadbServers, NUMBERS, SHOP } from './mariadb'
 import { installed } from './servers'
 
 const PROVIDER = '/usr/lib/galera/libgalera_smm.so'
 
-/** Before an incremental transfer, Galera runs a script that only hands the position over. That of rsync takes seconds for it. */
+/**
+ * Before an incremental transfer, Galera runs a script that only hands the position over. That of rsync takes seconds
+ * for it.
+ */
 const HAND_OVER = `#!/bin/sh
 while [ $# -gt 0 ]; do
   case $1 in --role) role=$2;; --address) address=$2;; --gtid) gtid=$2;; --gtid-domain-id) domain=$2;; esac
@@ -19,7 +25,8 @@ until [ -s "$note" ]; do sleep 0.05; done
 cat "$note"
 `
 
-export const hasGalera = (): boolean => installed('mariadb-server galera-4', 'mariadbd', 'mariadb', 'mariadb-install-db', PROVIDER)
+export const hasGalera = (): boolean =>
+  installed('mariadb-server galera-4', 'mariadbd', 'mariadb', 'mariadb-install-db', PROVIDER)
 
 export class GaleraCluster extends MariadbServers {
   #announces = true
@@ -45,7 +52,10 @@ export class GaleraCluster extends MariadbServers {
     await cluster.copy()
     cluster.run(2, ['--server-id=2', '--log-bin=log', '--read-only'])
     await cluster.#join(1, '--server-id=1', '--log-bin=log', '--log-slave-updates')
-    await cluster.sql(1, `${COPIER}; ${commandsOfReadme('CREATE USER quorate ')} ${commandsOfReadme('GRANT SLAVE')} ${SHOP}`)
+    await cluster.sql(
+      1,
+      `${COPIER}; ${commandsOfReadme('CREATE USER quorate ')} ${commandsOfReadme('GRANT SLAVE')} ${SHOP}`,
+    )
     await cluster.untilStatus(2, 'Slaves_connected', '0')
     await cluster.connectTo(2, 1)
     await cluster.untilRow(2, "SELECT 1 FROM mysql.user WHERE user = 'app'")
@@ -59,7 +69,12 @@ export class GaleraCluster extends MariadbServers {
 
   async addArbitrator(): Promise<void> {
     const listen = `gmcast.listen_addr=tcp://${this.endpoint(3 * NUMBERS.length + 1)}`
-    this.servers.start('garbd', ['garbd', '--group=my_wsrep_cluster', `--address=gcomm://${this.endpoint(NUMBERS.length + 1)}`, `--options=${listen}`])
+    this.servers.start('garbd', [
+      'garbd',
+      '--group=my_wsrep_cluster',
+      `--address=gcomm://${this.endpoint(NUMBERS.length + 1)}`,
+      `--options=${listen}`,
+    ])
     await this.untilStatus(1, 'wsrep_cluster_size', '4')
   }
 
@@ -72,10 +87,19 @@ export class GaleraCluster extends MariadbServers {
     const groupAt = (each: number): string => this.endpoint(NUMBERS.length + each)
     const transferAt = this.endpoint(2 * NUMBERS.length + n)
     this.run(n, [
-      '--wsrep-on', `--wsrep-provider=${PROVIDER}`, '--binlog-format=ROW', `--wsrep-node-name=g${n}`, `--wsrep-node-address=${groupAt(n)}`,
-      '--wsrep-sst-method=position', `--wsrep-sst-receive-address=${transferAt}`, `--wsrep-cluster-address=gcomm://${NUMBERS.slice(0, n - 1).map(groupAt).join(',')}`,
+      '--wsrep-on',
+      `--wsrep-provider=${PROVIDER}`,
+      '--binlog-format=ROW',
+      `--wsrep-node-name=g${n}`,
+      `--wsrep-node-address=${groupAt(n)}`,
+      '--wsrep-sst-method=position',
+      `--wsrep-sst-receive-address=${transferAt}`,
+      `--wsrep-cluster-address=gcomm://${NUMBERS.slice(0, n - 1)
+        .map(groupAt)
+        .join(',')}`,
       `--wsrep-provider-options=gmcast.listen_addr=tcp://${groupAt(n)};ist.recv_addr=${transferAt};gcache.size=4M`,
-      ...(this.#announces ? [`--wsrep-node-incoming-address=${this.endpoint(n)}`] : []), ...options,
+      ...(this.#announces ? [`--wsrep-node-incoming-address=${this.endpoint(n)}`] : []),
+      ...options,
     ])
     await this.untilStatus(n, 'wsrep_local_state_comment', 'Synced')
   }

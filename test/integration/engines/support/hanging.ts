@@ -11,13 +11,27 @@ export const canStallDisks = (): boolean => installed('strace', 'strace')
 /** Holds up each flush of a process, or only those of `file`. Returns the function that ends this. */
 export async function stallDisk(pid: number, file?: string): Promise<() => Promise<void>> {
   const calls = 'fsync,fdatasync'
-  const strace = spawn('strace', [
-    '-f', '-p', String(pid), '-o', '/dev/null', '-e', `trace=${calls}`, '-e', `inject=${calls}:delay_enter=600s`,
-    ...(file === undefined ? [] : ['-P', file]),
-  ], { stdio: ['ignore', 'ignore', 'pipe'] })
+  const strace = spawn(
+    'strace',
+    [
+      '-f',
+      '-p',
+      String(pid),
+      '-o',
+      '/dev/null',
+      '-e',
+      `trace=${calls}`,
+      '-e',
+      `inject=${calls}:delay_enter=600s`,
+      ...(file === undefined ? [] : ['-P', file]),
+    ],
+    { stdio: ['ignore', 'ignore', 'pipe'] },
+  )
   const ended = once(strace, 'exit')
   let printed = ''
-  strace.stderr.on('data', (part: Buffer) => { printed += part.toString() })
+  strace.stderr.on('data', (part: Buffer) => {
+    printed += part.toString()
+  })
   await until('strace to attach', PATIENCE_MS, () => printed.includes(' attached') || strace.exitCode !== null)
   if (strace.exitCode !== null) throw new Error(printed)
   return async () => {
@@ -42,19 +56,30 @@ export async function firewallBefore(host: string, port: number): Promise<Firewa
   const sockets = new Set<Socket>()
   const server = createServer((near) => {
     const far = connect({ host, port })
-    for (const [from, to] of [[near, far], [far, near]] as const) {
+    for (const [from, to] of [
+      [near, far],
+      [far, near],
+    ] as const) {
       sockets.add(from)
-      from.on('error', () => undefined).on('data', (part) => { if (!firewall.isDropping) to.write(part) }).on('close', () => {
-        sockets.delete(from)
-        if (!firewall.isDropping) to.end()
-      })
+      from
+        .on('error', () => undefined)
+        .on('data', (part) => {
+          if (!firewall.isDropping) to.write(part)
+        })
+        .on('close', () => {
+          sockets.delete(from)
+          if (!firewall.isDropping) to.end()
+        })
     }
   })
   const [own = 0] = await freePorts(1)
   const firewall: Firewall = {
-    endpoint: `127.0.0.1:${own}`, isDropping: false,
+    endpoint: `127.0.0.1:${own}`,
+    isDropping: false,
     async shut() {
-      const closed = new Promise((resolve) => { server.close(resolve) })
+      const closed = new Promise((resolve) => {
+        server.close(resolve)
+      })
       for (const socket of sockets) socket.destroy()
       await closed
     },

@@ -17,12 +17,21 @@ export const SHOP = `CREATE DATABASE shop; CREATE TABLE shop.orders (id INT PRIM
 export const COPIER = "GRANT REPLICATION SLAVE ON *.* TO copier IDENTIFIED BY 'copies'"
 const BLOCKED_AFTER_SECONDS = '2'
 const SLEEPER = "SELECT id FROM information_schema.processlist WHERE state = 'User sleep'"
-const SMALL = ['--innodb-buffer-pool-size=16M', '--innodb-log-file-size=8M', '--key-buffer-size=128K', '--aria-pagecache-buffer-size=1M', '--innodb-flush-log-at-trx-commit=0', '--debug-no-sync']
+const SMALL = [
+  '--innodb-buffer-pool-size=16M',
+  '--innodb-log-file-size=8M',
+  '--key-buffer-size=128K',
+  '--aria-pagecache-buffer-size=1M',
+  '--innodb-flush-log-at-trx-commit=0',
+  '--debug-no-sync',
+]
 const README = path.join(import.meta.dirname, '../../../../src/main/console/engines/mariadb/README.md')
 
 /** The commands of the README that begin so. */
 export const commandsOfReadme = (start: string): string =>
-  [...readFileSync(README, 'utf8').matchAll(/`([^`]+;)`/g)].flatMap(([, command = '']) => (command.startsWith(start) ? [command.replace('PASSWORD', MONITOR.password)] : [])).join('\n')
+  [...readFileSync(README, 'utf8').matchAll(/`([^`]+;)`/g)]
+    .flatMap(([, command = '']) => (command.startsWith(start) ? [command.replace('PASSWORD', MONITOR.password)] : []))
+    .join('\n')
 
 export class MariadbServers {
   readonly servers = new Servers('mariadb', 'mysql')
@@ -43,13 +52,35 @@ export class MariadbServers {
 
   /** Runs statements as root with MariaDB's own client, and returns the rows without their heading. */
   sql(n: number, statements: string): Promise<string> {
-    return this.servers.run(['mariadb', '--no-defaults', `--socket=${this.servers.directory}/m${n}.sock`, '--user=root', '--batch', '--skip-column-names', '--execute', statements])
+    return this.servers.run([
+      'mariadb',
+      '--no-defaults',
+      `--socket=${this.servers.directory}/m${n}.sock`,
+      '--user=root',
+      '--batch',
+      '--skip-column-names',
+      '--execute',
+      statements,
+    ])
   }
 
   /** Whether an application can connect and commit a row. */
   takesWrite(n: number): Promise<boolean> {
     const login = ['--host=127.0.0.1', `--port=${this.port(n)}`, `--user=${APP.user}`, `--password=${APP.password}`]
-    return this.servers.run(['timeout', BLOCKED_AFTER_SECONDS, 'mariadb', '--no-defaults', ...login, '--execute', 'INSERT INTO shop.orders VALUES ()']).then(() => true, () => false)
+    return this.servers
+      .run([
+        'timeout',
+        BLOCKED_AFTER_SECONDS,
+        'mariadb',
+        '--no-defaults',
+        ...login,
+        '--execute',
+        'INSERT INTO shop.orders VALUES ()',
+      ])
+      .then(
+        () => true,
+        () => false,
+      )
   }
 
   /** Runs statements in a session that then stays, with its locks, until `release`. */
@@ -65,7 +96,13 @@ export class MariadbServers {
   /** A node of Galera leaves the view in order. */
   async shutDown(n: number): Promise<void> {
     await this.sql(n, 'SHUTDOWN')
-    await until(`m${n} to end`, PATIENCE_MS, () => !existsSync(`${this.servers.directory}/m${n}.sock`) && this.servers.logOf(`m${n}`).trimEnd().endsWith('Shutdown complete'))
+    await until(
+      `m${n} to end`,
+      PATIENCE_MS,
+      () =>
+        !existsSync(`${this.servers.directory}/m${n}.sock`) &&
+        this.servers.logOf(`m${n}`).trimEnd().endsWith('Shutdown complete'),
+    )
   }
 
   /** Restarts a server with its first options and these. */
@@ -77,12 +114,19 @@ export class MariadbServers {
 
   /** Makes a server a replica of another. */
   async connectTo(n: number, source: number, channel = ''): Promise<void> {
-    await this.sql(n, `CHANGE MASTER '${channel}' TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${this.port(source)}, MASTER_USER = 'copier', MASTER_PASSWORD = 'copies',
-      MASTER_USE_GTID = current_pos, MASTER_CONNECT_RETRY = 1; START SLAVE '${channel}'`)
+    await this.sql(
+      n,
+      `CHANGE MASTER '${channel}' TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${this.port(source)}, MASTER_USER = 'copier', MASTER_PASSWORD = 'copies',
+      MASTER_USE_GTID = current_pos, MASTER_CONNECT_RETRY = 1; START SLAVE '${channel}'`,
+    )
   }
 
   async untilRow(n: number, query: string): Promise<void> {
-    await until(`a row at m${n} for ${query}`, PATIENCE_MS, async () => (await this.sql(n, query).catch(() => '')) !== '')
+    await until(
+      `a row at m${n} for ${query}`,
+      PATIENCE_MS,
+      async () => (await this.sql(n, query).catch(() => '')) !== '',
+    )
   }
 
   async status(n: number, name: string): Promise<string> {
@@ -90,7 +134,11 @@ export class MariadbServers {
   }
 
   async untilStatus(n: number, name: string, value: string): Promise<void> {
-    await until(`${name} of m${n} to be ${value}`, PATIENCE_MS, async () => (await this.status(n, name).catch(() => '')) === value).catch(async (error: unknown) => {
+    await until(
+      `${name} of m${n} to be ${value}`,
+      PATIENCE_MS,
+      async () => (await this.status(n, name).catch(() => '')) === value,
+    ).catch(async (error: unknown) => {
       const log = this.servers.logOf(`m${n}`).slice(-3_000)
       await this.close()
       throw new Error(log, { cause: error })
@@ -108,7 +156,15 @@ export class MariadbServers {
   /** Makes the data folder of m1. */
   protected async install(ports: number): Promise<void> {
     this.ports = await freePorts(ports)
-    await this.servers.run(['mariadb-install-db', '--no-defaults', `--datadir=${this.servers.folder('m1')}`, '--auth-root-authentication-method=normal', '--skip-test-db', '--skip-name-resolve', ...SMALL])
+    await this.servers.run([
+      'mariadb-install-db',
+      '--no-defaults',
+      `--datadir=${this.servers.folder('m1')}`,
+      '--auth-root-authentication-method=normal',
+      '--skip-test-db',
+      '--skip-name-resolve',
+      ...SMALL,
+    ])
   }
 
   protected async copy(): Promise<void> {
@@ -122,9 +178,20 @@ export class MariadbServers {
 
   #start(n: number, options: readonly string[]): void {
     const { directory } = this.servers
-    this.servers.start(`m${n}`, ['mariadbd', '--no-defaults', `--datadir=${directory}/m${n}`, `--socket=${directory}/m${n}.sock`, '--bind-address=127.0.0.1', `--port=${this.port(n)}`, ...SMALL, ...options], {
-      PATH: `${directory}:${process.env['PATH'] ?? ''}:/usr/sbin`,
-    })
+    this.servers.start(
+      `m${n}`,
+      [
+        'mariadbd',
+        '--no-defaults',
+        `--datadir=${directory}/m${n}`,
+        `--socket=${directory}/m${n}.sock`,
+        '--bind-address=127.0.0.1',
+        `--port=${this.port(n)}`,
+        ...SMALL,
+        ...options,
+      ],
+      { PATH: `${directory}:${process.env['PATH'] ?? ''}:/usr/sbin` },
+    )
   }
 }
 
@@ -135,10 +202,22 @@ export class MariadbCluster extends MariadbServers {
     const cluster = new MariadbCluster()
     await cluster.install(NUMBERS.length)
     await cluster.copy()
-    for (const n of NUMBERS) cluster.run(n, [`--server-id=${n}`, '--log-bin=log', '--relay-log=relay', '--log-slave-updates', '--read-only', '--rpl-semi-sync-slave-enabled', ...prepare(cluster.servers, n)])
+    for (const n of NUMBERS)
+      cluster.run(n, [
+        `--server-id=${n}`,
+        '--log-bin=log',
+        '--relay-log=relay',
+        '--log-slave-updates',
+        '--read-only',
+        '--rpl-semi-sync-slave-enabled',
+        ...prepare(cluster.servers, n),
+      ])
     for (const n of NUMBERS) await cluster.untilStatus(n, 'Slaves_connected', '0')
-    await cluster.sql(1, `SET GLOBAL read_only = 0; ${COPIER}; ${commandsOfReadme('CREATE USER quorate ')} ${commandsOfReadme('GRANT SLAVE')} ${commandsOfReadme('GRANT REPLICATION')} ${SHOP};
-      SET GLOBAL rpl_semi_sync_master_timeout = ${PATIENCE_MS}, rpl_semi_sync_master_enabled = 1`)
+    await cluster.sql(
+      1,
+      `SET GLOBAL read_only = 0; ${COPIER}; ${commandsOfReadme('CREATE USER quorate ')} ${commandsOfReadme('GRANT SLAVE')} ${commandsOfReadme('GRANT REPLICATION')} ${SHOP};
+      SET GLOBAL rpl_semi_sync_master_timeout = ${PATIENCE_MS}, rpl_semi_sync_master_enabled = 1`,
+    )
     for (const n of [2, 3]) await cluster.follow(n, 1)
     return cluster
   }
@@ -153,6 +232,10 @@ export class MariadbCluster extends MariadbServers {
 
   async catchUp(n: number, source: number): Promise<void> {
     const position = await this.sql(source, 'SELECT @@gtid_binlog_pos')
-    await until(`m${n} to reach ${position}`, PATIENCE_MS, async () => (await this.sql(n, 'SELECT @@gtid_current_pos')) === position)
+    await until(
+      `m${n} to reach ${position}`,
+      PATIENCE_MS,
+      async () => (await this.sql(n, 'SELECT @@gtid_current_pos')) === position,
+    )
   }
 }

@@ -1,4 +1,6 @@
-/** Three servers of NATS with the stream ORDERS and its consumer billing, each of three replicas, in the account APP. */
+/**
+ * Three servers of NATS with the stream ORDERS and its consumer billing, each of three replicas, in the account APP.
+ */
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
@@ -30,7 +32,10 @@ export const hasNats = (): boolean => installed('nats-server', 'nats-server')
 
 export interface Reply {
   readonly error?: unknown
-  readonly cluster?: { readonly leader?: string; readonly replicas?: readonly { readonly name: string; readonly current: boolean; readonly lag?: number }[] }
+  readonly cluster?: {
+    readonly leader?: string
+    readonly replicas?: readonly { readonly name: string; readonly current: boolean; readonly lag?: number }[]
+  }
   readonly state?: { readonly last_seq: number }
 }
 
@@ -52,7 +57,10 @@ export class Nats {
     try {
       for (const name of NAMES) cluster.run(name)
       await cluster.request('$JS.API.STREAM.CREATE.ORDERS', { name: 'ORDERS', subjects: ['orders'], num_replicas: 3 })
-      await cluster.request('$JS.API.CONSUMER.DURABLE.CREATE.ORDERS.billing', { stream_name: 'ORDERS', config: { durable_name: 'billing', ack_policy: 'explicit' } })
+      await cluster.request('$JS.API.CONSUMER.DURABLE.CREATE.ORDERS.billing', {
+        stream_name: 'ORDERS',
+        config: { durable_name: 'billing', ack_policy: 'explicit' },
+      })
       return cluster
     } catch (error) {
       await cluster.close()
@@ -66,12 +74,28 @@ export class Nats {
 
   /** Starts a server. One that is `alone` has no route to the others, and they have none to it. */
   run(name: string, { alone = false, hasJetStream = true } = {}): void {
-    const routes = (alone ? ['127.0.0.1:1'] : NAMES.map((each) => this.endpointOf(each, 'routes'))).map((each) => `"nats-route://${each}"`)
-    this.servers.start(name, ['nats-server', '-c', this.servers.file(`${name}.conf`, [
-      `server_name: ${name}`, `listen: ${this.endpointOf(name)}`, `http: ${this.endpointOf(name, 'monitoring')}`, `pid_file: "${name}.pid"`, 'lame_duck_grace_period: 50s',
-      hasJetStream ? `jetstream { store_dir: "${this.servers.folder(name)}", max_file_store: 4MB, max_memory_store: 2MB }` : '',
-      `cluster { name: east, listen: ${alone ? '"127.0.0.1:-1"' : this.endpointOf(name, 'routes')}, routes: [${routes.join(', ')}] }`, ACCOUNTS,
-    ].join('\n'))])
+    const routes = (alone ? ['127.0.0.1:1'] : NAMES.map((each) => this.endpointOf(each, 'routes'))).map(
+      (each) => `"nats-route://${each}"`,
+    )
+    this.servers.start(name, [
+      'nats-server',
+      '-c',
+      this.servers.file(
+        `${name}.conf`,
+        [
+          `server_name: ${name}`,
+          `listen: ${this.endpointOf(name)}`,
+          `http: ${this.endpointOf(name, 'monitoring')}`,
+          `pid_file: "${name}.pid"`,
+          'lame_duck_grace_period: 50s',
+          hasJetStream
+            ? `jetstream { store_dir: "${this.servers.folder(name)}", max_file_store: 4MB, max_memory_store: 2MB }`
+            : '',
+          `cluster { name: east, listen: ${alone ? '"127.0.0.1:-1"' : this.endpointOf(name, 'routes')}, routes: [${routes.join(', ')}] }`,
+          ACCOUNTS,
+        ].join('\n'),
+      ),
+    ])
   }
 
   target(name: string = NAMES[0]): Target {
@@ -94,11 +118,18 @@ export class Nats {
   /** If each server leads one of the three groups, the consumer first gets another leader. */
   serverThatLeadsNothing(): Promise<string> {
     return until('a server that leads nothing', PATIENCE_MS, async () => {
-      const replies = await Promise.all(['STREAM.INFO.ORDERS', 'CONSUMER.INFO.ORDERS.billing'].map((subject) => this.request(`$JS.API.${subject}`)))
-      const jsz = (await (await fetch(`http://${this.endpointOf(NAMES[0], 'monitoring')}/jsz`)).json()) as { meta_cluster: { leader?: string } }
+      const replies = await Promise.all(
+        ['STREAM.INFO.ORDERS', 'CONSUMER.INFO.ORDERS.billing'].map((subject) => this.request(`$JS.API.${subject}`)),
+      )
+      const jsz = (await (await fetch(`http://${this.endpointOf(NAMES[0], 'monitoring')}/jsz`)).json()) as {
+        meta_cluster: { leader?: string }
+      }
       const leaders = [...replies.map(({ cluster }) => cluster?.leader), jsz.meta_cluster.leader]
       if (leaders.includes(undefined)) return false
-      return NAMES.find((name) => !leaders.includes(name)) ?? this.request('$JS.API.CONSUMER.LEADER.STEPDOWN.ORDERS.billing').then(() => false as const)
+      return (
+        NAMES.find((name) => !leaders.includes(name)) ??
+        this.request('$JS.API.CONSUMER.LEADER.STEPDOWN.ORDERS.billing').then(() => false as const)
+      )
     })
   }
 
@@ -115,12 +146,19 @@ export class Nats {
   }
 
   async #ask(at: string, user: string, subject: string, body: string): Promise<Reply | null> {
-    const socket = connect({ host: '127.0.0.1', port: Number(this.endpointOf(at).split(':')[1]), signal: AbortSignal.timeout(REQUEST_MS) })
+    const socket = connect({
+      host: '127.0.0.1',
+      port: Number(this.endpointOf(at).split(':')[1]),
+      signal: AbortSignal.timeout(REQUEST_MS),
+    })
     try {
       await once(socket, 'connect')
       const options = JSON.stringify({ verbose: false, headers: true, no_responders: true, user, pass: user })
-      socket.write(`CONNECT ${options}\r\nSUB reply.${socket.localPort} 1\r\nPUB ${subject} reply.${socket.localPort} ${body.length}\r\n${body}\r\n`)
-      for await (const line of createInterface(socket)) if (/^(\{|HMSG)/.test(line)) return line.startsWith('{') ? (JSON.parse(line) as Reply) : null
+      socket.write(
+        `CONNECT ${options}\r\nSUB reply.${socket.localPort} 1\r\nPUB ${subject} reply.${socket.localPort} ${body.length}\r\n${body}\r\n`,
+      )
+      for await (const line of createInterface(socket))
+        if (/^(\{|HMSG)/.test(line)) return line.startsWith('{') ? (JSON.parse(line) as Reply) : null
       return null
     } finally {
       socket.destroy()

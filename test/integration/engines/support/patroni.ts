@@ -10,20 +10,32 @@ import { installed, PATIENCE_MS, Servers } from './servers'
 import { chosenPrograms } from './versions'
 
 const POSTGRES = '/usr/lib/postgresql'
-const NEWEST = (existsSync(POSTGRES) ? readdirSync(POSTGRES) : []).sort((one, other) => Number(other) - Number(one))[0] ?? '15'
+const NEWEST =
+  (existsSync(POSTGRES) ? readdirSync(POSTGRES) : []).sort((one, other) => Number(other) - Number(one))[0] ?? '15'
 const BINARIES = chosenPrograms('postgresql') ?? `${POSTGRES}/${NEWEST}/bin`
 export const MONITOR = { user: 'quorate', password: 'change-me' }
 /** A write that takes longer counts as blocked. */
 const WRITE_TIMEOUT_MS = 3_000
 const SCOPE = 'shop'
-/** Patroni detaches PostgreSQL. This parent adopts it (PR_SET_CHILD_SUBREAPER), so that a member is one tree of processes. */
+/**
+ * Patroni detaches PostgreSQL. This parent adopts it (PR_SET_CHILD_SUBREAPER), so that a member is one tree of
+ * processes.
+ */
 const KEEPER = `
 import ctypes, os, sys
 ctypes.CDLL(None).prctl(36, 1)
 print('Patroni is process', os.spawnlp(os.P_NOWAIT, 'patroni', 'patroni', sys.argv[1]), flush=True)
 while True: os.wait()`
 
-export const patroniInstalled = (): boolean => installed('patroni postgresql etcd-server etcd-client', 'patroni', 'patronictl', 'etcd', 'etcdctl', `${BINARIES}/initdb`)
+export const patroniInstalled = (): boolean =>
+  installed(
+    'patroni postgresql etcd-server etcd-client',
+    'patroni',
+    'patronictl',
+    'etcd',
+    'etcdctl',
+    `${BINARIES}/initdb`,
+  )
 
 export interface PatroniOptions {
   /** The REST API speaks TLS, and asks for client certificates. Only p1 is started. */
@@ -58,8 +70,13 @@ export class PatroniCluster {
     try {
       const names = options.tls === undefined ? ['p1', 'p2', 'p3'] : ['p1']
       for (const name of names) await cluster.#start(name, options)
-      await until('all members to run', PATIENCE_MS, () => names.every((name) => cluster.stored(`members/${name}`).includes('"state":"running"')))
-      await cluster.sql(await cluster.leader(), `create table written (); create role ${MONITOR.user} login password '${MONITOR.password}' in role pg_monitor`)
+      await until('all members to run', PATIENCE_MS, () =>
+        names.every((name) => cluster.stored(`members/${name}`).includes('"state":"running"')),
+      )
+      await cluster.sql(
+        await cluster.leader(),
+        `create table written (); create role ${MONITOR.user} login password '${MONITOR.password}' in role pg_monitor`,
+      )
     } catch (error) {
       await cluster.close()
       throw error
@@ -72,7 +89,13 @@ export class PatroniCluster {
   }
 
   target(): Target {
-    return { engine: 'patroni', endpoints: [this.endpointOf('p1')], tls: null, auth: null, ...(this.#hasLogin && { dbAuth: MONITOR }) }
+    return {
+      engine: 'patroni',
+      endpoints: [this.endpointOf('p1')],
+      tls: null,
+      auth: null,
+      ...(this.#hasLogin && { dbAuth: MONITOR }),
+    }
   }
 
   databaseOf(name: string): string {
@@ -98,12 +121,25 @@ export class PatroniCluster {
   }
 
   sql(name: string, query: string): Promise<string> {
-    return this.servers.run([`${BINARIES}/psql`, '-h', '127.0.0.1', '-p', String(this.#portsOf(name).database), '-U', 'postgres', '-XAtc', query])
+    return this.servers.run([
+      `${BINARIES}/psql`,
+      '-h',
+      '127.0.0.1',
+      '-p',
+      String(this.#portsOf(name).database),
+      '-U',
+      'postgres',
+      '-XAtc',
+      query,
+    ])
   }
 
   /** Changes something through the REST API of the leader. */
   async call(method: string, path: string, body: object = {}): Promise<void> {
-    const answer = await fetch(`http://${this.endpointOf(await this.leader())}${path}`, { method, body: JSON.stringify(body) })
+    const answer = await fetch(`http://${this.endpointOf(await this.leader())}${path}`, {
+      method,
+      body: JSON.stringify(body),
+    })
     if (!answer.ok) throw new Error(`${method} ${path}: ${await answer.text()}`)
   }
 
@@ -114,7 +150,10 @@ export class PatroniCluster {
 
   async setTags(name: string, tags: object): Promise<void> {
     const file = `${name}.yml`
-    this.servers.file(file, JSON.stringify({ ...JSON.parse(readFileSync(`${this.servers.directory}/${file}`, 'utf8')) as object, tags }))
+    this.servers.file(
+      file,
+      JSON.stringify({ ...(JSON.parse(readFileSync(`${this.servers.directory}/${file}`, 'utf8')) as object), tags }),
+    )
     this.signalPatroni(name, 'SIGHUP')
     const told = (): object => (JSON.parse(this.stored(`members/${name}`) || '{}') as { tags?: object }).tags ?? {}
     await until(`the tags of ${name}`, PATIENCE_MS, () => JSON.stringify(told()) === JSON.stringify(tags))
@@ -122,8 +161,14 @@ export class PatroniCluster {
 
   /** Whether any member commits an INSERT. */
   async takesWrite(): Promise<boolean> {
-    const commits = (name: string) => this.sql(name, 'insert into written default values').then(() => true, () => false)
-    return (await Promise.all([...this.#ports.keys()].map((name) => orAfter(commits(name), WRITE_TIMEOUT_MS, false)))).includes(true)
+    const commits = (name: string) =>
+      this.sql(name, 'insert into written default values').then(
+        () => true,
+        () => false,
+      )
+    return (
+      await Promise.all([...this.#ports.keys()].map((name) => orAfter(commits(name), WRITE_TIMEOUT_MS, false)))
+    ).includes(true)
   }
 
   async breakOne(): Promise<void> {
@@ -144,23 +189,63 @@ export class PatroniCluster {
     this.#ports.set(name, { api, database })
     const [folder, { clientPort }] = [this.servers.folder(name), this.store.member('n1')]
     const copy = (file: string, as: string): string => this.servers.file(as, readFileSync(file, 'utf8'))
-    const secure = tls && { certfile: copy(tls.serverCertificate, 'api.pem'), keyfile: copy(tls.serverKey, 'api.key'), cafile: copy(tls.ca, 'ca.pem'), verify_client: 'required' }
+    const secure = tls && {
+      certfile: copy(tls.serverCertificate, 'api.pem'),
+      keyfile: copy(tls.serverKey, 'api.key'),
+      cafile: copy(tls.ca, 'ca.pem'),
+      verify_client: 'required',
+    }
     // JSON is YAML too.
-    this.servers.start(name, ['python3', '-c', KEEPER, this.servers.file(`${name}.yml`, JSON.stringify({
-      scope: SCOPE, name, watchdog: { mode: 'off' },
-      restapi: { listen: `127.0.0.1:${api}`, connect_address: `127.0.0.1:${api}`, ...secure },
-      etcd3: { hosts: [`127.0.0.1:${(await through?.(name, clientPort)) ?? clientPort}`], use_proxies: true },
-      bootstrap: {
-        // Patroni asks for loop_wait + 2 * retry_timeout <= ttl, and for a retry_timeout of 3 s.
-        dcs: { ttl: 7, loop_wait: 1, retry_timeout: 3, postgresql: { use_pg_rewind: true, parameters: { fsync: 'off', shared_buffers: '8MB', dynamic_shared_memory_type: 'mmap', wal_retrieve_retry_interval: '200ms' } } },
-        initdb: ['no-sync', { auth: 'trust' }, { 'wal-segsize': '1' }],
-      },
-      postgresql: {
-        listen: `127.0.0.1:${database}`, connect_address: `127.0.0.1:${database}`, data_dir: `${folder}/data`, bin_dir: BINARIES, pgpass: `${folder}/pgpass`,
-        authentication: { superuser: { username: 'postgres' }, replication: { username: 'replicator', password: 'replicates' } },
-        pg_hba: [`host all ${MONITOR.user} all scram-sha-256`, 'host all all all trust', 'host replication all all trust'],
-        parameters: { unix_socket_directories: '' }, basebackup: [{ checkpoint: 'fast' }, 'no-sync'],
-      },
-    }))])
+    this.servers.start(name, [
+      'python3',
+      '-c',
+      KEEPER,
+      this.servers.file(
+        `${name}.yml`,
+        JSON.stringify({
+          scope: SCOPE,
+          name,
+          watchdog: { mode: 'off' },
+          restapi: { listen: `127.0.0.1:${api}`, connect_address: `127.0.0.1:${api}`, ...secure },
+          etcd3: { hosts: [`127.0.0.1:${(await through?.(name, clientPort)) ?? clientPort}`], use_proxies: true },
+          bootstrap: {
+            // Patroni asks for loop_wait + 2 * retry_timeout <= ttl, and for a retry_timeout of 3 s.
+            dcs: {
+              ttl: 7,
+              loop_wait: 1,
+              retry_timeout: 3,
+              postgresql: {
+                use_pg_rewind: true,
+                parameters: {
+                  fsync: 'off',
+                  shared_buffers: '8MB',
+                  dynamic_shared_memory_type: 'mmap',
+                  wal_retrieve_retry_interval: '200ms',
+                },
+              },
+            },
+            initdb: ['no-sync', { auth: 'trust' }, { 'wal-segsize': '1' }],
+          },
+          postgresql: {
+            listen: `127.0.0.1:${database}`,
+            connect_address: `127.0.0.1:${database}`,
+            data_dir: `${folder}/data`,
+            bin_dir: BINARIES,
+            pgpass: `${folder}/pgpass`,
+            authentication: {
+              superuser: { username: 'postgres' },
+              replication: { username: 'replicator', password: 'replicates' },
+            },
+            pg_hba: [
+              `host all ${MONITOR.user} all scram-sha-256`,
+              'host all all all trust',
+              'host replication all all trust',
+            ],
+            parameters: { unix_socket_directories: '' },
+            basebackup: [{ checkpoint: 'fast' }, 'no-sync'],
+          },
+        }),
+      ),
+    ])
   }
 }

@@ -8,8 +8,11 @@ import { PATIENCE_MS, Servers } from './servers'
 import { chosenPrograms } from './versions'
 
 const VERSIONS = '/usr/lib/postgresql'
-const NEWEST = existsSync(VERSIONS) ? readdirSync(VERSIONS).sort((one, other) => Number(other) - Number(one))[0] : undefined
-export const program = (name: string): string => path.join(chosenPrograms('postgresql') ?? path.join(VERSIONS, NEWEST ?? '15', 'bin'), name)
+const NEWEST = existsSync(VERSIONS)
+  ? readdirSync(VERSIONS).sort((one, other) => Number(other) - Number(one))[0]
+  : undefined
+export const program = (name: string): string =>
+  path.join(chosenPrograms('postgresql') ?? path.join(VERSIONS, NEWEST ?? '15', 'bin'), name)
 
 export const NAMES = ['p1', 'p2', 'p3'] as const
 export type Name = (typeof NAMES)[number]
@@ -36,7 +39,11 @@ export class PostgresCluster {
   }
 
   /** `isPlain`: no names, no slots and no synchronous standby, as when nothing is configured. */
-  static async start({ isPlain = false, standbys = 2, isSynchronous = !isPlain && standbys > 0 }: Layout = {}): Promise<PostgresCluster> {
+  static async start({
+    isPlain = false,
+    standbys = 2,
+    isSynchronous = !isPlain && standbys > 0,
+  }: Layout = {}): Promise<PostgresCluster> {
     const cluster = new PostgresCluster(await freePorts(NAMES.length), NAMES.slice(0, standbys + 1))
     try {
       await cluster.#build(isPlain, isSynchronous)
@@ -57,37 +64,80 @@ export class PostgresCluster {
 
   /** With the address of one member, or of all. */
   target(name?: Name): Target {
-    return { engine: 'postgres', endpoints: (name ? [name] : this.#names).map((each) => this.endpoint(each)), tls: null, auth: MONITOR }
+    return {
+      engine: 'postgres',
+      endpoints: (name ? [name] : this.#names).map((each) => this.endpoint(each)),
+      tls: null,
+      auth: MONITOR,
+    }
   }
 
   /** Runs statements with psql as the superuser, each in a transaction of its own. */
   sql(name: Name, ...statements: readonly string[]): Promise<string> {
-    return this.servers.run([program('psql'), '-XqAt', '-v', 'ON_ERROR_STOP=1', '-h', this.servers.directory, '-p', this.port(name), '-U', 'postgres', ...statements.flatMap((each) => ['-c', each])])
+    return this.servers.run([
+      program('psql'),
+      '-XqAt',
+      '-v',
+      'ON_ERROR_STOP=1',
+      '-h',
+      this.servers.directory,
+      '-p',
+      this.port(name),
+      '-U',
+      'postgres',
+      ...statements.flatMap((each) => ['-c', each]),
+    ])
   }
 
   async set(name: Name, settings: Readonly<Record<string, string>>): Promise<void> {
-    await this.sql(name, ...Object.entries(settings).map(([key, value]) => `alter system set ${key} = '${value}'`), 'select pg_reload_conf()')
+    await this.sql(
+      name,
+      ...Object.entries(settings).map(([key, value]) => `alter system set ${key} = '${value}'`),
+      'select pg_reload_conf()',
+    )
   }
 
   async reset(name: Name, ...keys: readonly string[]): Promise<void> {
-    await this.sql(name, 'set default_transaction_read_only = off', ...keys.map((key) => `alter system reset ${key}`), 'select pg_reload_conf()')
+    await this.sql(
+      name,
+      'set default_transaction_read_only = off',
+      ...keys.map((key) => `alter system reset ${key}`),
+      'select pg_reload_conf()',
+    )
   }
 
-  /** Starts PgBouncer in transaction mode, as the process `pooler`. It reaches p1 by its UNIX socket. Returns its endpoint. */
+  /**
+   * Starts PgBouncer in transaction mode, as the process `pooler`. It reaches p1 by its UNIX socket. Returns its
+   * endpoint.
+   */
   async startPooler(): Promise<string> {
     const [port = 0] = await freePorts(1)
-    const settings = this.servers.file('pgbouncer.ini', [
-      '[databases]', `postgres = host=${this.servers.directory} port=${this.port('p1')}`,
-      '[pgbouncer]', 'listen_addr = 127.0.0.1', `listen_port = ${port}`, 'unix_socket_dir =', 'pool_mode = transaction', 'auth_type = scram-sha-256',
-      `auth_file = ${this.servers.file('users.txt', `"${MONITOR.user}" "${MONITOR.password}"\n`)}`, '',
-    ].join('\n'))
+    const settings = this.servers.file(
+      'pgbouncer.ini',
+      [
+        '[databases]',
+        `postgres = host=${this.servers.directory} port=${this.port('p1')}`,
+        '[pgbouncer]',
+        'listen_addr = 127.0.0.1',
+        `listen_port = ${port}`,
+        'unix_socket_dir =',
+        'pool_mode = transaction',
+        'auth_type = scram-sha-256',
+        `auth_file = ${this.servers.file('users.txt', `"${MONITOR.user}" "${MONITOR.password}"\n`)}`,
+        '',
+      ].join('\n'),
+    )
     this.servers.start('pooler', ['pgbouncer', settings])
     await until('the pooler to listen', PATIENCE_MS, () => this.servers.logOf('pooler').includes('process up'))
     return `127.0.0.1:${port}`
   }
 
   async untilTrue(name: Name, condition: string): Promise<void> {
-    await until(`${condition} on ${name}`, PATIENCE_MS, async () => (await this.sql(name, `select ${condition}`).catch(() => '')) === 't')
+    await until(
+      `${condition} on ${name}`,
+      PATIENCE_MS,
+      async () => (await this.sql(name, `select ${condition}`).catch(() => '')) === 't',
+    )
   }
 
   conninfo(upstream: Name): string {
@@ -100,33 +150,99 @@ export class PostgresCluster {
 
   /** The shared memory of a killed server would stay behind, so all that still run are asked to end. */
   async close(): Promise<void> {
-    await Promise.all(this.#names.map(async (name) => {
-      this.servers.resume(name)
-      await this.servers.run([program('pg_ctl'), 'stop', '-D', name, '-m', 'immediate', '-W'])
-      await until(`${name} to end`, PATIENCE_MS, () => !existsSync(path.join(this.servers.directory, name, 'postmaster.pid')))
-    }).map((stopped) => stopped.catch(() => undefined)))
+    await Promise.all(
+      this.#names
+        .map(async (name) => {
+          this.servers.resume(name)
+          await this.servers.run([program('pg_ctl'), 'stop', '-D', name, '-m', 'immediate', '-W'])
+          await until(
+            `${name} to end`,
+            PATIENCE_MS,
+            () => !existsSync(path.join(this.servers.directory, name, 'postmaster.pid')),
+          )
+        })
+        .map((stopped) => stopped.catch(() => undefined)),
+    )
     await this.servers.close()
   }
 
   async #build(isPlain: boolean, isSynchronous: boolean): Promise<void> {
     const { servers } = this
-    await servers.run([program('initdb'), '-D', 'p1', '-U', 'postgres', '-A', 'trust', '--no-sync', '--wal-segsize=1', '--locale=C'])
-    servers.file('p1/pg_hba.conf', ['local all all trust', 'host all,replication postgres 127.0.0.0/8 trust', 'host all all 127.0.0.0/8 scram-sha-256', ''].join('\n'))
-    appendFileSync(path.join(servers.directory, 'p1/postgresql.conf'), [
-      `listen_addresses = '127.0.0.1,127.0.0.2'`, `unix_socket_directories = '${servers.directory}'`, 'fsync = off', 'shared_buffers = 8MB', 'max_connections = 40', 'autovacuum = off',
-      'dynamic_shared_memory_type = mmap', 'wal_level = logical', 'wal_log_hints = on', 'wal_retrieve_retry_interval = 200ms', 'wal_receiver_status_interval = 1s', 'wal_sender_timeout = 0', 'wal_receiver_timeout = 0', '',
-    ].join('\n'))
-    const start = (name: Name): void => servers.start(name, [program('postgres'), '-D', name, '-p', this.port(name), '-c', `cluster_name=${isPlain ? '' : name}`])
+    await servers.run([
+      program('initdb'),
+      '-D',
+      'p1',
+      '-U',
+      'postgres',
+      '-A',
+      'trust',
+      '--no-sync',
+      '--wal-segsize=1',
+      '--locale=C',
+    ])
+    servers.file(
+      'p1/pg_hba.conf',
+      [
+        'local all all trust',
+        'host all,replication postgres 127.0.0.0/8 trust',
+        'host all all 127.0.0.0/8 scram-sha-256',
+        '',
+      ].join('\n'),
+    )
+    appendFileSync(
+      path.join(servers.directory, 'p1/postgresql.conf'),
+      [
+        `listen_addresses = '127.0.0.1,127.0.0.2'`,
+        `unix_socket_directories = '${servers.directory}'`,
+        'fsync = off',
+        'shared_buffers = 8MB',
+        'max_connections = 40',
+        'autovacuum = off',
+        'dynamic_shared_memory_type = mmap',
+        'wal_level = logical',
+        'wal_log_hints = on',
+        'wal_retrieve_retry_interval = 200ms',
+        'wal_receiver_status_interval = 1s',
+        'wal_sender_timeout = 0',
+        'wal_receiver_timeout = 0',
+        '',
+      ].join('\n'),
+    )
+    const start = (name: Name): void =>
+      servers.start(name, [
+        program('postgres'),
+        '-D',
+        name,
+        '-p',
+        this.port(name),
+        '-c',
+        `cluster_name=${isPlain ? '' : name}`,
+      ])
     start('p1')
     await this.untilTrue('p1', 'true')
     await this.sql('p1', CREATE_MONITOR, 'create table notes (text text)')
     for (const [at, name] of this.#names.slice(1).entries()) {
-      await servers.run([program('pg_basebackup'), '-d', this.conninfo('p1'), '-D', name, '-R', '-c', 'fast', '--no-sync', '--no-manifest', ...(isPlain ? [] : ['-C', '-S', name])])
+      await servers.run([
+        program('pg_basebackup'),
+        '-d',
+        this.conninfo('p1'),
+        '-D',
+        name,
+        '-R',
+        '-c',
+        'fast',
+        '--no-sync',
+        '--no-manifest',
+        ...(isPlain ? [] : ['-C', '-S', name]),
+      ])
       start(name)
       await this.untilTrue('p1', `count(*) = ${at + 1} from pg_stat_replication where state = 'streaming'`)
     }
     if (!isSynchronous) return
     await this.set('p1', { synchronous_standby_names: 'FIRST 1 (p2, p3)' })
-    await this.untilTrue('p1', `count(*) = ${this.#names.length - 1} from pg_stat_replication where sync_state <> 'async'`)
+    await this.untilTrue(
+      'p1',
+      `count(*) = ${this.#names.length - 1} from pg_stat_replication where sync_state <> 'async'`,
+    )
   }
 }

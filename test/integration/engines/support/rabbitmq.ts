@@ -1,4 +1,7 @@
-/** Three nodes of RabbitMQ with a port mapper of their own, and the quorum queues `orders` and `shop/payments`. The first node leads both. */
+/**
+ * Three nodes of RabbitMQ with a port mapper of their own, and the quorum queues `orders` and `shop/payments`. The
+ * first node leads both.
+ */
 import path from 'node:path'
 import type { Target } from '../../../../src/contract/engines'
 import { freePorts } from '../../support/ports'
@@ -64,7 +67,11 @@ export class RabbitMq {
 
   /** Calls the management API as the administrator. */
   async api(method: string, page: string, body?: object, node: string = NODES[0]): Promise<unknown> {
-    const answer = await fetch(`http://${this.endpointOf(node)}/api/${page}`, { method, headers: { authorization: ADMIN, 'content-type': 'application/json' }, ...(body && { body: JSON.stringify(body) }) })
+    const answer = await fetch(`http://${this.endpointOf(node)}/api/${page}`, {
+      method,
+      headers: { authorization: ADMIN, 'content-type': 'application/json' },
+      ...(body && { body: JSON.stringify(body) }),
+    })
     const text = await answer.text()
     if (!answer.ok) throw new Error(`${method} ${page}: ${answer.status} ${text}`)
     return text === '' ? null : JSON.parse(text)
@@ -91,7 +98,10 @@ export class RabbitMq {
 
   /** Runs one of RabbitMQ's own tools. */
   tool(program: string, node: string, ...argv: readonly string[]): Promise<string> {
-    return this.servers.run([`${PROGRAMS}/${program}`, '-q', '-n', node, ...argv], { ...this.#environment, RABBITMQ_CTL_ERL_ARGS: FRUGAL })
+    return this.servers.run([`${PROGRAMS}/${program}`, '-q', '-n', node, ...argv], {
+      ...this.#environment,
+      RABBITMQ_CTL_ERL_ARGS: FRUGAL,
+    })
   }
 
   breakOne(): Promise<void> {
@@ -104,7 +114,9 @@ export class RabbitMq {
 
   get #environment(): NodeJS.ProcessEnv {
     return {
-      ERL_EPMD_PORT: String(this.#ports.at(-1)), ERL_EPMD_ADDRESS: '127.0.0.1', RABBITMQ_CONF_ENV_FILE: '/dev/null',
+      ERL_EPMD_PORT: String(this.#ports.at(-1)),
+      ERL_EPMD_ADDRESS: '127.0.0.1',
+      RABBITMQ_CONF_ENV_FILE: '/dev/null',
       ...(CURRENT !== null && { PATH: `${CURRENT}:${process.env['PATH'] ?? ''}` }),
     }
   }
@@ -120,17 +132,38 @@ export class RabbitMq {
     servers.start('epmd', ['epmd', '-address', '127.0.0.1', '-port', String(this.#ports.at(-1))])
     const plugins = servers.file('plugins', '[rabbitmq_management,rabbitmq_prometheus].')
     const start = async (node: string): Promise<void> => {
-      const configuration = servers.file(`${node}.conf`, [
-        `listeners.tcp.1 = ${this.clientAddressOf(node)}`, 'management.tcp.ip = 127.0.0.1', `management.tcp.port = ${this.#portOf(node, 0)}`, 'prometheus.tcp.ip = 127.0.0.1', `prometheus.tcp.port = ${this.#portOf(node, 1)}`,
-        'distribution.listener.interface = 127.0.0.1', 'cluster_partition_handling = pause_minority', 'log.console = true',
-        'cluster_formation.peer_discovery_backend = classic_config',
-        // A new node of 4.x waits for all that it names, and crashes if it names one twice.
-        ...[...new Set([NODES[0], node])].map((each, at) => `cluster_formation.classic_config.nodes.${at + 1} = ${each}`),
-        ...(settings?.(NODES.findIndex((each) => each === node), servers) ?? []), '',
-      ].join('\n'))
+      const configuration = servers.file(
+        `${node}.conf`,
+        [
+          `listeners.tcp.1 = ${this.clientAddressOf(node)}`,
+          'management.tcp.ip = 127.0.0.1',
+          `management.tcp.port = ${this.#portOf(node, 0)}`,
+          'prometheus.tcp.ip = 127.0.0.1',
+          `prometheus.tcp.port = ${this.#portOf(node, 1)}`,
+          'distribution.listener.interface = 127.0.0.1',
+          'cluster_partition_handling = pause_minority',
+          'log.console = true',
+          'cluster_formation.peer_discovery_backend = classic_config',
+          // A new node of 4.x waits for all that it names, and crashes if it names one twice.
+          ...[...new Set([NODES[0], node])].map(
+            (each, at) => `cluster_formation.classic_config.nodes.${at + 1} = ${each}`,
+          ),
+          ...(settings?.(
+            NODES.findIndex((each) => each === node),
+            servers,
+          ) ?? []),
+          '',
+        ].join('\n'),
+      )
       servers.start(node, [`${PROGRAMS}/rabbitmq-server`], {
-        ...this.#environment, RABBITMQ_NODENAME: node, RABBITMQ_DIST_PORT: String(this.#portOf(node, 2)), RABBITMQ_CONFIG_FILE: configuration, RABBITMQ_ENABLED_PLUGINS_FILE: plugins,
-        RABBITMQ_MNESIA_BASE: servers.folder('data'), RABBITMQ_LOG_BASE: servers.folder('logs'), RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: FRUGAL,
+        ...this.#environment,
+        RABBITMQ_NODENAME: node,
+        RABBITMQ_DIST_PORT: String(this.#portOf(node, 2)),
+        RABBITMQ_CONFIG_FILE: configuration,
+        RABBITMQ_ENABLED_PLUGINS_FILE: plugins,
+        RABBITMQ_MNESIA_BASE: servers.folder('data'),
+        RABBITMQ_LOG_BASE: servers.folder('logs'),
+        RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: FRUGAL,
       })
       await until(`${node} to start`, PATIENCE_MS, () => servers.logOf(node).includes(STARTED))
     }
@@ -139,7 +172,8 @@ export class RabbitMq {
     // The rights of the README.
     await this.api('PUT', `users/${MONITOR.user}`, { password: MONITOR.password, tags: 'monitoring' })
     await this.api('PUT', 'vhosts/shop')
-    for (const vhost of ['%2F', 'shop']) await this.api('PUT', `permissions/${vhost}/${MONITOR.user}`, { configure: '^$', write: '^$', read: '^$' })
+    for (const vhost of ['%2F', 'shop'])
+      await this.api('PUT', `permissions/${vhost}/${MONITOR.user}`, { configure: '^$', write: '^$', read: '^$' })
     await this.declare('/', 'orders')
     await this.declare('shop', 'payments')
   }

@@ -3,7 +3,11 @@ import type { Target } from '../../../../src/contract/engines'
 import { freeNames, LENIENT_MS, monitorOf, portOf, RedisServers, targetAt } from './redis-servers'
 
 const QUICK_MS = 2_000
-const RANGES = [['0', '5460'], ['5461', '10922'], ['10923', '16383']]
+const RANGES = [
+  ['0', '5460'],
+  ['5461', '10922'],
+  ['10923', '16383'],
+]
 
 export class RedisCluster extends RedisServers {
   /** As they were at the start, in the order of their slots. */
@@ -15,15 +19,24 @@ export class RedisCluster extends RedisServers {
     redis.primaries = names.slice(0, 3)
     redis.replicas = names.slice(3)
     for (const [at, name] of names.entries()) {
-      redis.launch(name, 'redis-server', [monitorOf('Cluster'), 'cluster-enabled yes', `cluster-port ${buses[at] ?? ''}`, `cluster-node-timeout ${QUICK_MS}`, 'cluster-replica-validity-factor 0', 'cluster-replica-no-failover yes'])
+      redis.launch(name, 'redis-server', [
+        monitorOf('Cluster'),
+        'cluster-enabled yes',
+        `cluster-port ${buses[at] ?? ''}`,
+        `cluster-node-timeout ${QUICK_MS}`,
+        'cluster-replica-validity-factor 0',
+        'cluster-replica-no-failover yes',
+      ])
     }
     await redis.untilAll(names, /PONG/, 'ping')
     for (const [at, name] of redis.primaries.entries()) {
       await redis.cli(name, 'cluster', 'set-config-epoch', String(at + 1))
       await redis.cli(name, 'cluster', 'addslotsrange', ...(RANGES[at] ?? []))
     }
-    for (const name of names.slice(1)) await redis.cli(name, 'cluster', 'meet', '127.0.0.1', portOf(names[0] ?? ''), buses[0] ?? '')
-    for (const [at, name] of redis.replicas.entries()) await redis.untilAll([name], /OK/, 'cluster', 'replicate', await redis.idOf(names[at] ?? ''))
+    for (const name of names.slice(1))
+      await redis.cli(name, 'cluster', 'meet', '127.0.0.1', portOf(names[0] ?? ''), buses[0] ?? '')
+    for (const [at, name] of redis.replicas.entries())
+      await redis.untilAll([name], /OK/, 'cluster', 'replicate', await redis.idOf(names[at] ?? ''))
     await redis.untilAll(redis.replicas, /master_link_status:up/, 'info', 'replication')
     await redis.configure('cluster-replica-no-failover', 'no')
     await redis.untilAll(names, /^(?![^]*fail)([^]*?slave){3}/, 'cluster', 'nodes')

@@ -13,11 +13,26 @@ export class RedisSentinel extends RedisServers {
     await redis.replicate(redis.data)
     for (const name of redis.sentinels) {
       redis.launch(name, 'redis-sentinel', [
-        monitorOf('Sentinel'), `sentinel monitor shop 127.0.0.1 ${portOf(names[0] ?? '')} 2`, `sentinel auth-pass shop ${ADMIN_PASSWORD}`,
-        `sentinel down-after-milliseconds shop ${LENIENT_MS}`, 'sentinel failover-timeout shop 5000', 'sentinel parallel-syncs shop 2',
+        monitorOf('Sentinel'),
+        `sentinel monitor shop 127.0.0.1 ${portOf(names[0] ?? '')} 2`,
+        `sentinel auth-pass shop ${ADMIN_PASSWORD}`,
+        `sentinel down-after-milliseconds shop ${LENIENT_MS}`,
+        'sentinel failover-timeout shop 5000',
+        'sentinel parallel-syncs shop 2',
       ])
     }
-    await redis.untilAll(redis.sentinels, /OK/, 'sentinel', 'debug', 'tilt-trigger', String(LENIENT_MS), 'info-period', '1000', 'publish-period', '500')
+    await redis.untilAll(
+      redis.sentinels,
+      /OK/,
+      'sentinel',
+      'debug',
+      'tilt-trigger',
+      String(LENIENT_MS),
+      'info-period',
+      '1000',
+      'publish-period',
+      '500',
+    )
     await redis.untilAll(redis.sentinels, /slaves=2,sentinels=3/, 'info', 'sentinel')
     return redis
   }
@@ -28,7 +43,10 @@ export class RedisSentinel extends RedisServers {
 
   /** By the word of the last sentinel. */
   async primary(): Promise<string> {
-    return (await this.cli(this.sentinels.at(-1) ?? '', 'sentinel', 'get-master-addr-by-name', 'shop')).replace('\n', ':')
+    return (await this.cli(this.sentinels.at(-1) ?? '', 'sentinel', 'get-master-addr-by-name', 'shop')).replace(
+      '\n',
+      ':',
+    )
   }
 
   async noticeFailuresAfter(ms: number, sentinels = this.sentinels): Promise<void> {

@@ -1,4 +1,7 @@
-/** Servers and sentinels of Redis, named by their addresses. Each has a password, and the monitoring user of the engine's README. */
+/**
+ * Servers and sentinels of Redis, named by their addresses. Each has a password, and the monitoring user of the
+ * engine's README.
+ */
 import { readFileSync } from 'node:fs'
 import path from 'node:path'
 import type { Target } from '../../../../src/contract/engines'
@@ -8,7 +11,8 @@ import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
 import { chosenPrograms } from './versions'
 
-export const redisInstalled = (): boolean => installed('redis-server redis-sentinel', 'redis-server', 'redis-sentinel', 'redis-cli')
+export const redisInstalled = (): boolean =>
+  installed('redis-server redis-sentinel', 'redis-server', 'redis-sentinel', 'redis-cli')
 
 export const ADMIN_PASSWORD = 'admin-sesame'
 export const MONITOR = { user: 'quorate', password: 'monitor-sesame' }
@@ -24,8 +28,15 @@ export const monitorOf = (kind: 'Server' | 'Sentinel' | 'Cluster' | 'Canary'): s
   `user ${present(new RegExp(`- ${kind}: \`ACL SETUSER (.*)\``).exec(README)?.[1], 'the README has the command').replace('PASSWORD', MONITOR.password)}`
 
 export const portOf = (name: string): string => name.slice(name.indexOf(':') + 1)
-export const freeNames = async (count: number): Promise<string[]> => (await freePorts(count)).map((port) => `127.0.0.1:${port}`)
-export const targetAt = (name: string, more: Partial<Target> = {}): Target => ({ engine: 'redis', endpoints: [name], tls: null, auth: MONITOR, ...more })
+export const freeNames = async (count: number): Promise<string[]> =>
+  (await freePorts(count)).map((port) => `127.0.0.1:${port}`)
+export const targetAt = (name: string, more: Partial<Target> = {}): Target => ({
+  engine: 'redis',
+  endpoints: [name],
+  tls: null,
+  auth: MONITOR,
+  ...more,
+})
 
 export class RedisServers extends Servers {
   readonly #programs: string
@@ -39,9 +50,21 @@ export class RedisServers extends Servers {
   /** Later lines of `settings` go before earlier ones. */
   launch(name: string, program: 'redis-server' | 'redis-sentinel', settings: readonly string[]): void {
     const ofData = ['save ""', `masterauth ${ADMIN_PASSWORD}`, 'repl-diskless-sync-delay 0', 'repl-timeout 600']
-    const lines = [`port ${portOf(name)}`, 'bind 127.0.0.1', `dir ${this.folder(portOf(name))}`, `requirepass ${ADMIN_PASSWORD}`, ...(program === 'redis-server' ? ofData : []), ...settings]
+    const lines = [
+      `port ${portOf(name)}`,
+      'bind 127.0.0.1',
+      `dir ${this.folder(portOf(name))}`,
+      `requirepass ${ADMIN_PASSWORD}`,
+      ...(program === 'redis-server' ? ofData : []),
+      ...settings,
+    ]
     // With the signal ignored, a limit on the size of files acts like a full disk.
-    this.start(name, ['env', '--ignore-signal=XFSZ', path.join(this.#programs, program), this.file(`${portOf(name)}.conf`, `${lines.join('\n')}\n`)])
+    this.start(name, [
+      'env',
+      '--ignore-signal=XFSZ',
+      path.join(this.#programs, program),
+      this.file(`${portOf(name)}.conf`, `${lines.join('\n')}\n`),
+    ])
   }
 
   cli(name: string, ...argv: readonly string[]): Promise<string> {
@@ -50,7 +73,9 @@ export class RedisServers extends Servers {
 
   /** Sends a command that blocks, and does not wait for it. */
   send(name: string, ...argv: readonly string[]): void {
-    this.start(`${name} ${argv.join(' ')}`, ['redis-cli', '-p', portOf(name), ...argv], { REDISCLI_AUTH: ADMIN_PASSWORD })
+    this.start(`${name} ${argv.join(' ')}`, ['redis-cli', '-p', portOf(name), ...argv], {
+      REDISCLI_AUTH: ADMIN_PASSWORD,
+    })
   }
 
   async takesWrite(name: string, key = 'probe'): Promise<boolean> {
@@ -66,18 +91,25 @@ export class RedisServers extends Servers {
 
   /** One value of INFO, or of another command that answers like it. */
   async field(name: string, field: string, ...command: readonly string[]): Promise<string> {
-    return new RegExp(`^${field}:(.*)`, 'm').exec(await this.cli(name, ...(command.length > 0 ? command : ['info'])))?.[1] ?? ''
+    return (
+      new RegExp(`^${field}:(.*)`, 'm').exec(await this.cli(name, ...(command.length > 0 ? command : ['info'])))?.[1] ??
+      ''
+    )
   }
 
   async untilAll(names: readonly string[], pattern: RegExp, ...command: readonly string[]): Promise<void> {
-    for (const name of names) await until(`${pattern.source} in ${command.join(' ')} of ${name}`, PATIENCE_MS, async () => pattern.test(await this.cli(name, ...command).catch(() => '')))
+    for (const name of names)
+      await until(`${pattern.source} in ${command.join(' ')} of ${name}`, PATIENCE_MS, async () =>
+        pattern.test(await this.cli(name, ...command).catch(() => '')),
+      )
   }
 
   /** The first becomes the primary of the others. */
   async replicate([primary = '', ...replicas]: readonly string[], settings: readonly string[] = []): Promise<void> {
     this.launch(primary, 'redis-server', [monitorOf('Server'), ...settings])
     await this.untilAll([primary], /PONG/, 'ping')
-    for (const name of replicas) this.launch(name, 'redis-server', [monitorOf('Server'), ...settings, `replicaof 127.0.0.1 ${portOf(primary)}`])
+    for (const name of replicas)
+      this.launch(name, 'redis-server', [monitorOf('Server'), ...settings, `replicaof 127.0.0.1 ${portOf(primary)}`])
     await this.untilAll(replicas, /master_link_status:up/, 'info', 'replication')
   }
 }

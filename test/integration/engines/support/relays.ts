@@ -14,9 +14,15 @@ export class Relays {
     const server = createServer((near) => {
       if (this.#cut.has(name)) return void near.destroy()
       const far = connect({ host, port })
-      for (const [one, other] of [[near, far], [far, near]] as const) {
+      for (const [one, other] of [
+        [near, far],
+        [far, near],
+      ] as const) {
         this.#sockets.set(one, name)
-        one.on('error', () => undefined).on('close', () => this.#sockets.delete(one) && other.destroy()).pipe(other)
+        one
+          .on('error', () => undefined)
+          .on('close', () => this.#sockets.delete(one) && other.destroy())
+          .pipe(other)
       }
     })
     this.#servers.push(server)

@@ -1,6 +1,20 @@
-/** The processes of a real engine on loopback. `close` ends them and removes their folder; so does the end of this process. */
+/**
+ * The processes of a real engine on loopback. `close` ends them and removes their folder; so does the end of this
+ * process.
+ */
 import { execFile, execFileSync, spawn, type ChildProcess } from 'node:child_process'
-import { chmodSync, chownSync, closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  chownSync,
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import os from 'node:os'
 import path from 'node:path'
 import { promisify } from 'node:util'
@@ -16,7 +30,8 @@ const TOOL_BYTES_MAX = 64 * 1024 * 1024
 export function installed(packages: string, ...programs: readonly string[]): boolean {
   const folders = [...(process.env['PATH'] ?? '').split(path.delimiter), '/usr/sbin']
   const missing = programs.filter((program) => !folders.some((folder) => existsSync(path.resolve(folder, program))))
-  if (missing.length > 0) console.warn(`SKIPPED: this machine lacks ${missing.join(', ')}. Install with: apt-get install ${packages}`)
+  if (missing.length > 0)
+    console.warn(`SKIPPED: this machine lacks ${missing.join(', ')}. Install with: apt-get install ${packages}`)
   return missing.length === 0
 }
 
@@ -39,7 +54,10 @@ type Command = readonly [program: string, ...argv: string[]]
 export class Servers {
   readonly directory: string
   readonly #as: { readonly uid: number; readonly gid: number } | undefined
-  readonly #started = new Map<string, { readonly command: Command; readonly env: NodeJS.ProcessEnv; readonly child: ChildProcess }>()
+  readonly #started = new Map<
+    string,
+    { readonly command: Command; readonly env: NodeJS.ProcessEnv; readonly child: ChildProcess }
+  >()
   /** Descendants whose parent was killed alone. */
   readonly #orphans: number[] = []
   readonly #onExit = (): void => void this.#killAll()
@@ -66,7 +84,13 @@ export class Servers {
 
   /** Runs a tool to its end and returns what it printed. Rejects if it fails. */
   async run([program, ...argv]: Command, env: NodeJS.ProcessEnv = {}): Promise<string> {
-    return (await promisify(execFile)(program, argv, { ...this.#options(env), timeout: PATIENCE_MS, maxBuffer: TOOL_BYTES_MAX })).stdout.trim()
+    return (
+      await promisify(execFile)(program, argv, {
+        ...this.#options(env),
+        timeout: PATIENCE_MS,
+        maxBuffer: TOOL_BYTES_MAX,
+      })
+    ).stdout.trim()
   }
 
   start(name: string, command: Command, env: NodeJS.ProcessEnv = {}): void {
@@ -89,7 +113,9 @@ export class Servers {
     for (const each of doomed.filter(Boolean)) send(each, 'SIGKILL')
     if (isAlone) for (const each of descendants) send(each, 'SIGCONT')
     if (isAlone) this.#orphans.push(...descendants)
-    await until(`${name} to end`, PATIENCE_MS, () => doomed.every((each) => each === 0 || !existsSync(`/proc/${each}`) || (each !== pid && !isAlive(each))))
+    await until(`${name} to end`, PATIENCE_MS, () =>
+      doomed.every((each) => each === 0 || !existsSync(`/proc/${each}`) || (each !== pid && !isAlive(each))),
+    )
   }
 
   /** SIGSTOP, also for its descendants. Returns their ids. */
@@ -114,7 +140,10 @@ export class Servers {
   }
 
   #killAll(): number[] {
-    const all = [...[...this.#started.keys()].flatMap((name) => this.pause(name)), ...this.#orphans.splice(0).filter(isAlive).flatMap(freeze)]
+    const all = [
+      ...[...this.#started.keys()].flatMap((name) => this.pause(name)),
+      ...this.#orphans.splice(0).filter(isAlive).flatMap(freeze),
+    ]
     for (const pid of all) send(pid, 'SIGKILL')
     return all
   }
@@ -126,7 +155,11 @@ export class Servers {
   }
 
   #options(env: NodeJS.ProcessEnv) {
-    return { ...this.#as, cwd: this.directory, env: { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin`, HOME: this.directory, LANG: 'C.UTF-8', ...env } }
+    return {
+      ...this.#as,
+      cwd: this.directory,
+      env: { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin`, HOME: this.directory, LANG: 'C.UTF-8', ...env },
+    }
   }
 
   #own(file: string): string {

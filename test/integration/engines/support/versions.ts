@@ -6,4 +6,5 @@ type Package = 'postgresql' | 'redis-server' | 'valkey-server' | 'rabbitmq-serve
 export const programsOf = (name: Package): string | null => currentPrograms(name)
 
 /** The same with `ENGINE_VERSIONS=current`; else null, and the test takes Debian's programs. */
-export const chosenPrograms = (name: Package): string | null => (process.env['ENGINE_VERSIONS'] === 'current' ? programsOf(name) : null)
+export const chosenPrograms = (name: Package): string | null =>
+  process.env['ENGINE_VERSIONS'] === 'current' ? programsOf(name) : null

@@ -7,7 +7,13 @@ import { until } from '../../support/until'
 import { PATIENCE_MS } from './servers'
 
 /** They tell how busy the machine of the test is, and nothing about the engine. */
-const OF_THE_MACHINE = ['high-latency', 'slow-disk', 'zookeeper.latency', 'zookeeper.fsync-time', 'zookeeper.snapshot-time']
+const OF_THE_MACHINE = [
+  'high-latency',
+  'slow-disk',
+  'zookeeper.latency',
+  'zookeeper.fsync-time',
+  'zookeeper.snapshot-time',
+]
 /** Shortens the wait for an alert to end. */
 const RESOLVE_AFTER_MS = 500
 
@@ -23,7 +29,14 @@ export async function watch(target: Target) {
   const { client } = await startConsole()
   const { id: clusterId } = value(await client.call('engines.attach', { name: 'Watched', target }))
   for (const { code } of value(await client.call('health.rules', { clusterId }))) {
-    value(await client.call('health.setRule', { clusterId, code, enabled: !OF_THE_MACHINE.includes(code), resolveAfterMs: RESOLVE_AFTER_MS }))
+    value(
+      await client.call('health.setRule', {
+        clusterId,
+        code,
+        enabled: !OF_THE_MACHINE.includes(code),
+        resolveAfterMs: RESOLVE_AFTER_MS,
+      }),
+    )
   }
   const see = async (): Promise<Seen> => {
     const view = value(await client.call('clusters.view', { clusterId }))
@@ -39,16 +52,41 @@ export async function watch(target: Target) {
       })
     } catch (error) {
       const { sentence, derivation, moment } = await see()
-      throw new Error([`Never seen: ${what}.`, sentence, ...derivation.issues.map((issue) => inWords(issue.sentence)), ...moment.observations.flatMap(({ reason }) => reason ?? [])].join('\n'), { cause: error })
+      throw new Error(
+        [
+          `Never seen: ${what}.`,
+          sentence,
+          ...derivation.issues.map((issue) => inWords(issue.sentence)),
+          ...moment.observations.flatMap(({ reason }) => reason ?? []),
+        ].join('\n'),
+        { cause: error },
+      )
     }
   }
   return {
-    client, clusterId, see, untilSeen,
-    untilSaid: (sentence: RegExp) => untilSeen(`the sentence ${sentence.source}`, (seen) => sentence.test(seen.sentence)),
-    untilFiring: (code: string) => untilSeen(`the alert ${code}`, async () => (await alerts()).some((alert) => alert.code === code && alert.phase === 'firing')),
+    client,
+    clusterId,
+    see,
+    untilSeen,
+    untilSaid: (sentence: RegExp) =>
+      untilSeen(`the sentence ${sentence.source}`, (seen) => sentence.test(seen.sentence)),
+    untilFiring: (code: string) =>
+      untilSeen(`the alert ${code}`, async () =>
+        (await alerts()).some((alert) => alert.code === code && alert.phase === 'firing'),
+      ),
     /** Until all members take part and no alert is open. */
-    untilWell: () => untilSeen('all is well', async ({ derivation }) => derivation.state === 'quorate' && (await alerts()).every(({ phase }) => phase === 'resolved')),
+    untilWell: () =>
+      untilSeen(
+        'all is well',
+        async ({ derivation }) =>
+          derivation.state === 'quorate' && (await alerts()).every(({ phase }) => phase === 'resolved'),
+      ),
     /** The codes of the alerts that have fired since then, each once and sorted. */
-    firedSince: async (sinceMs: number) => [...new Set((await alerts()).flatMap(({ code, firedAtMs }) => (firedAtMs !== null && firedAtMs >= sinceMs ? [code] : [])))].sort(),
+    firedSince: async (sinceMs: number) =>
+      [
+        ...new Set(
+          (await alerts()).flatMap(({ code, firedAtMs }) => (firedAtMs !== null && firedAtMs >= sinceMs ? [code] : [])),
+        ),
+      ].sort(),
   }
 }

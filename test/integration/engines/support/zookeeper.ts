@@ -9,16 +9,28 @@ import { freePorts } from '../../support/ports'
 import { until } from '../../support/until'
 import { installed, PATIENCE_MS, Servers } from './servers'
 
-const JARS = ['zookeeper', 'slf4j-simple', 'netty-codec', 'netty-resolver', 'netty-transport-native-unix-common'].map((name) => `/usr/share/java/${name}.jar`)
+const JARS = ['zookeeper', 'slf4j-simple', 'netty-codec', 'netty-resolver', 'netty-transport-native-unix-common'].map(
+  (name) => `/usr/share/java/${name}.jar`,
+)
 /** The first compiler alone and the simplest collector start fastest. */
-const JAVA = ['java', '-Xmx96m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:-UsePerfData', '-cp', JARS.join(':')] as const
+const JAVA = [
+  'java',
+  '-Xmx96m',
+  '-XX:TieredStopAtLevel=1',
+  '-XX:+UseSerialGC',
+  '-XX:-UsePerfData',
+  '-cp',
+  JARS.join(':'),
+] as const
 
 export const zooKeeperInstalled = (): boolean => installed('zookeeper', 'java', '/usr/share/java/zookeeper.jar')
 
 export interface ZooKeeperOptions {
   /** Left out: the default whitelist. */
   readonly words?: string
-  /** The configuration tells no client ports. Each server then has an address of its own, and all have the same port. */
+  /**
+   * The configuration tells no client ports. Each server then has an address of its own, and all have the same port.
+   */
   readonly isStatic?: boolean
   /** A fourth server only observes. */
   readonly hasObserver?: boolean
@@ -52,7 +64,9 @@ export class ZooKeeperCluster {
         const [client = 0, secure = 0, quorum = 0, election = 0] = await freePorts(4)
         const shared = options.isStatic === true ? cluster.members[0]?.ports : undefined
         cluster.members.push({
-          name: `server.${id}`, host: `127.0.0.${options.isStatic === true ? id : 1}`, type: id === 4 ? 'observer' : 'participant',
+          name: `server.${id}`,
+          host: `127.0.0.${options.isStatic === true ? id : 1}`,
+          type: id === 4 ? 'observer' : 'participant',
           ports: { client: shared?.client ?? client, secure: shared?.secure ?? secure, quorum, election },
         })
       }
@@ -66,7 +80,9 @@ export class ZooKeeperCluster {
   }
 
   async ready(): Promise<void> {
-    await until('all servers to serve', PATIENCE_MS, async () => (await this.#modes()).every((mode) => mode !== undefined && mode !== 'read-only'))
+    await until('all servers to serve', PATIENCE_MS, async () =>
+      (await this.#modes()).every((mode) => mode !== undefined && mode !== 'read-only'),
+    )
   }
 
   endpointOf(name: string, port: 'client' | 'secure' = 'client'): string {
@@ -88,17 +104,30 @@ export class ZooKeeperCluster {
 
   /** Runs one command of zkCli. */
   cli(name: string, ...command: readonly string[]): Promise<string> {
-    return this.servers.run([...JAVA, 'org.apache.zookeeper.ZooKeeperMain', '-server', this.endpointOf(name), ...command])
+    return this.servers.run([
+      ...JAVA,
+      'org.apache.zookeeper.ZooKeeperMain',
+      '-server',
+      this.endpointOf(name),
+      ...command,
+    ])
   }
 
-  /** Creates a znode under `parent` with zkCli, at a server that serves if there is one. Gives up after some seconds. */
+  /**
+   * Creates a znode under `parent` with zkCli, at a server that serves if there is one. Gives up after some seconds.
+   */
   async canCreateUnder(parent: string): Promise<boolean> {
-    const serving = await Promise.any(this.members.map(async ({ name }) => {
-      if (!(await this.say(name, 'srvr')).includes('Mode: ')) throw new Error(`${name} does not serve`)
-      return name
-    })).catch(() => 'server.1')
+    const serving = await Promise.any(
+      this.members.map(async ({ name }) => {
+        if (!(await this.say(name, 'srvr')).includes('Mode: ')) throw new Error(`${name} does not serve`)
+        return name
+      }),
+    ).catch(() => 'server.1')
     const cli = [...JAVA, 'org.apache.zookeeper.ZooKeeperMain', '-server', this.endpointOf(serving)]
-    return this.servers.run(['timeout', '8', ...cli, 'create', '-s', `${parent}/written-`]).then(() => true, () => false)
+    return this.servers.run(['timeout', '8', ...cli, 'create', '-s', `${parent}/written-`]).then(
+      () => true,
+      () => false,
+    )
   }
 
   leader(): Promise<string> {
@@ -119,32 +148,66 @@ export class ZooKeeperCluster {
   }
 
   #member(name: string): Server {
-    return present(this.members.find((each) => each.name === name), `there is a ${name}`)
+    return present(
+      this.members.find((each) => each.name === name),
+      `there is a ${name}`,
+    )
   }
 
   #modes(): Promise<(string | undefined)[]> {
     return Promise.all(this.members.map(async ({ name }) => /^Mode: (\S+)/m.exec(await this.say(name, 'srvr'))?.[1]))
   }
 
-  async #start(own: Server, { words, isStatic = false, isStandalone = false, settings = [], properties = [], tls, through }: ZooKeeperOptions): Promise<void> {
+  async #start(
+    own: Server,
+    { words, isStatic = false, isStandalone = false, settings = [], properties = [], tls, through }: ZooKeeperOptions,
+  ): Promise<void> {
     const folder = this.servers.folder(own.name)
     this.servers.file(`${own.name}/myid`, own.name.replace('server.', ''))
     const lineOf = async ({ name, host, type, ports }: Server): Promise<string> => {
-      const quorum = name === own.name || through === undefined ? ports.quorum : await through(own.name, ports.quorum, host)
+      const quorum =
+        name === own.name || through === undefined ? ports.quorum : await through(own.name, ports.quorum, host)
       return `${name}=${host}:${quorum}:${ports.election}:${type}${isStatic ? '' : `;${host}:${ports.client}`}`
     }
-    const keys = tls && this.servers.file('keys.pem', `${await this.servers.run(['openssl', 'pkey', '-in', tls.serverKey])}\n${readFileSync(tls.serverCertificate, 'utf8')}`)
-    const configuration = this.servers.file(`${own.name}/zoo.cfg`, [
-      // A server is given up after 10 s of silence.
-      'tickTime=500', 'initLimit=60', 'syncLimit=20', `dataDir=${folder}`, 'preAllocSize=1024', 'admin.enableServer=false', 'skipACL=yes', `reconfigEnabled=${String(!isStatic)}`,
-      ...(words === undefined ? [] : [`4lw.commands.whitelist=${words}`]),
-      ...(isStatic || isStandalone ? [`clientPortAddress=${own.host}`, `clientPort=${own.ports.client}`] : []),
-      ...(tls === undefined ? [] : [
-        `secureClientPortAddress=${own.host}`, `secureClientPort=${own.ports.secure}`, 'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory',
-        `ssl.keyStore.location=${keys ?? ''}`, `ssl.trustStore.location=${tls.ca}`, 'ssl.hostnameVerification=false',
-      ]),
-      ...await Promise.all(isStandalone ? [] : this.members.map(lineOf)), ...settings,
-    ].join('\n'))
-    this.servers.start(own.name, [...JAVA, ...properties.map((each) => `-D${each}`), 'org.apache.zookeeper.server.quorum.QuorumPeerMain', configuration])
+    const keys =
+      tls &&
+      this.servers.file(
+        'keys.pem',
+        `${await this.servers.run(['openssl', 'pkey', '-in', tls.serverKey])}\n${readFileSync(tls.serverCertificate, 'utf8')}`,
+      )
+    const configuration = this.servers.file(
+      `${own.name}/zoo.cfg`,
+      [
+        // A server is given up after 10 s of silence.
+        'tickTime=500',
+        'initLimit=60',
+        'syncLimit=20',
+        `dataDir=${folder}`,
+        'preAllocSize=1024',
+        'admin.enableServer=false',
+        'skipACL=yes',
+        `reconfigEnabled=${String(!isStatic)}`,
+        ...(words === undefined ? [] : [`4lw.commands.whitelist=${words}`]),
+        ...(isStatic || isStandalone ? [`clientPortAddress=${own.host}`, `clientPort=${own.ports.client}`] : []),
+        ...(tls === undefined
+          ? []
+          : [
+              `secureClientPortAddress=${own.host}`,
+              `secureClientPort=${own.ports.secure}`,
+              'serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory',
+              `ssl.keyStore.location=${keys ?? ''}`,
+              `ssl.trustStore.location=${tls.ca}`,
+              'ssl.hostnameVerification=false',
+            ]),
+        ...(await Promise.all(isStandalone ? [] : this.members.map(lineOf))),
+        ...settings,
+      ].join('\n'),
+    )
+    this.servers.start(own.name, [
+      ...JAVA,
+      ...properties.map((each) => `-D${each}`),
+      'org.apache.zookeeper.server.quorum.QuorumPeerMain',
+      configuration,
+    ])
   }
 }

@@ -22,7 +22,9 @@ import { NO_LEADER, type EtcdStatus, type MemberList } from './protocol'
 import { TokenHolder } from './token'
 import { VitalsReader } from './vitals'
 
-export type ReadOutcome = { readonly ok: true; readonly answer: EtcdAnswer } | { readonly ok: false; readonly trouble: Trouble }
+export type ReadOutcome =
+  | { readonly ok: true; readonly answer: EtcdAnswer }
+  | { readonly ok: false; readonly trouble: Trouble }
 
 type FailedStatus = CallOutcome<EtcdStatus> & { ok: false }
 
@@ -83,11 +85,17 @@ export class EtcdMemberConnection implements Member {
     const { ids: stalled, recheckInMs } = this.#stalls.after(behindIn(measured), performance.now())
     const againInMs = this.#hasAnswered ? recheckInMs : 0
     this.#hasAnswered = true
-    return { ok: true, answer: {
-      ...answerOf({ ...measured, stalled, ...(this.#vitals.hasFailed && { portWithoutMetrics: this.#pages.port }) }, known),
-      ...(before !== null && before === this.#members && { repeatsMembers: true }),
-      ...(againInMs !== null && { moreToTell: delay(againInMs) }),
-    } }
+    return {
+      ok: true,
+      answer: {
+        ...answerOf(
+          { ...measured, stalled, ...(this.#vitals.hasFailed && { portWithoutMetrics: this.#pages.port }) },
+          known,
+        ),
+        ...(before !== null && before === this.#members && { repeatsMembers: true }),
+        ...(againInMs !== null && { moreToTell: delay(againInMs) }),
+      },
+    }
   }
 
   /** In etcd's own words. */
@@ -111,14 +119,20 @@ export class EtcdMemberConnection implements Member {
     const follows = leader !== NO_LEADER && leader !== header.member_id
     const repeated = !this.#areMembersDue(known, header.member_id, leader, raftTerm) && follows ? this.#members : null
     const [members, raft] = await Promise.all([
-      repeated ?? this.#listMembers(deadlineMs).then((list) => list?.members ?? null), follows ? null : this.#readRaft(deadlineMs),
+      repeated ?? this.#listMembers(deadlineMs).then((list) => list?.members ?? null),
+      follows ? null : this.#readRaft(deadlineMs),
     ])
     this.#diagnosis = null
     return { ok: true, answer: { status: status.value, members, raft, rttMs } }
   }
 
   /** The refusal shows that the member is alive, and its pages need no user. */
-  async #readWithoutStatus(refusal: StatusRefusal, rttMs: number, deadlineMs: number, known: readonly KnownMember[]): Promise<ReadOutcome> {
+  async #readWithoutStatus(
+    refusal: StatusRefusal,
+    rttMs: number,
+    deadlineMs: number,
+    known: readonly KnownMember[],
+  ): Promise<ReadOutcome> {
     const { endpoint } = this.channel
     this.#timeoutsInARow = 0
     const list = await this.#listMembers(deadlineMs)
@@ -129,12 +143,17 @@ export class EtcdMemberConnection implements Member {
     const { metrics } = this.#vitals.latest
     const status = metrics && statusFromPages(metrics, raft, this.#clusterId, this.#alarms ?? [])
     if (status === null) return { ok: false, trouble: withoutStatus(endpoint, refusal) }
-    return { ok: true, answer: { status, members: list?.members ?? null, raft, rttMs, refusal, areAlarmsUnknown: this.#alarms === null } }
+    return {
+      ok: true,
+      answer: { status, members: list?.members ?? null, raft, rttMs, refusal, areAlarmsUnknown: this.#alarms === null },
+    }
   }
 
   async #readAlarms(deadlineMs: number): Promise<void> {
     if (!this.#areAlarmsDue(this.#vitals.readings)) return
-    this.#alarms = alarmsInHealth((await this.#pages.read('/health?serializable=true', deadlineMs - Date.now()))?.text ?? '')
+    this.#alarms = alarmsInHealth(
+      (await this.#pages.read('/health?serializable=true', deadlineMs - Date.now()))?.text ?? '',
+    )
   }
 
   /** Behind a load balancer the page may come from another member. */
@@ -157,7 +176,9 @@ export class EtcdMemberConnection implements Member {
   }
 
   /** `rttMs` is the duration of one call on a standing connection, without any login. */
-  async #timedStatus(deadlineMs: number): Promise<{ readonly status: CallOutcome<EtcdStatus>; readonly rttMs: number }> {
+  async #timedStatus(
+    deadlineMs: number,
+  ): Promise<{ readonly status: CallOutcome<EtcdStatus>; readonly rttMs: number }> {
     let rttMs = 0
     const call = async (token: string | null): Promise<CallOutcome<EtcdStatus>> => {
       const stood = this.channel.connected
@@ -168,7 +189,10 @@ export class EtcdMemberConnection implements Member {
     return { status: await this.#withToken(call, deadlineMs), rttMs }
   }
 
-  async #withToken<Value>(call: (token: string | null) => Promise<CallOutcome<Value>>, deadlineMs: number): Promise<CallOutcome<Value>> {
+  async #withToken<Value>(
+    call: (token: string | null) => Promise<CallOutcome<Value>>,
+    deadlineMs: number,
+  ): Promise<CallOutcome<Value>> {
     const state = this.#token.state
     const token = state.kind === 'held' ? state.token : null
     const first = await call(token)
@@ -178,7 +202,9 @@ export class EtcdMemberConnection implements Member {
     return renewed.kind === 'held' ? call(renewed.token) : first
   }
 
-  /** A failure whose text says too little is looked into; what is found in time is told now, else with the next round. */
+  /**
+   * A failure whose text says too little is looked into; what is found in time is told now, else with the next round.
+   */
   async #troubleOf(outcome: FailedStatus, timeoutMs: number, deadlineMs: number): Promise<Trouble> {
     const { vague, ...trouble } = fromGrpc(this.channel.endpoint, outcome.error, 'status', timeoutMs)
     if (!vague) return trouble
@@ -186,7 +212,9 @@ export class EtcdMemberConnection implements Member {
     const now = Date.now()
     const known = this.#diagnosis
     if (known !== null && known.about === about && Math.abs(now - known.atMs) < DIAGNOSIS_EVERY_MS) return known.trouble
-    this.#diagnosing ??= this.#diagnose(about, trouble, timeoutMs).finally(() => { this.#diagnosing = null })
+    this.#diagnosing ??= this.#diagnose(about, trouble, timeoutMs).finally(() => {
+      this.#diagnosing = null
+    })
     return orAfter(this.#diagnosing, deadlineMs - now, trouble)
   }
 

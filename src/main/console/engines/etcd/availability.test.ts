@@ -7,15 +7,38 @@ import { answerOf } from './observation'
 import type { RaftStatus } from './progress'
 
 const STATUS: MemberStatus = {
-  header: { cluster_id: 'cafe', member_id: 'a' }, version: '3.4.23', dbSize: 20_480n, dbSizeInUse: 16_384n, dbSizeQuota: 0n, leader: 'a',
-  raftIndex: 12n, raftTerm: 4n, raftAppliedIndex: 12n, errors: [], isLearner: false,
+  header: { cluster_id: 'cafe', member_id: 'a' },
+  version: '3.4.23',
+  dbSize: 20_480n,
+  dbSizeInUse: 16_384n,
+  dbSizeQuota: 0n,
+  leader: 'a',
+  raftIndex: 12n,
+  raftTerm: 4n,
+  raftAppliedIndex: 12n,
+  errors: [],
+  isLearner: false,
 }
-const memberOf = (ID: string) => ({ ID, name: `n-${ID}`, peerURLs: [], clientURLs: [`http://${ID}:1`], isLearner: false })
-const raftWith = (own: bigint, other: bigint, state = 'StateReplicate'): RaftStatus =>
-  ({ raftState: 'StateLeader', term: 4n, progress: { a: { match: own, next: 0n, state }, b: { match: other, next: 0n, state } } })
+const memberOf = (ID: string) => ({
+  ID,
+  name: `n-${ID}`,
+  peerURLs: [],
+  clientURLs: [`http://${ID}:1`],
+  isLearner: false,
+})
+const raftWith = (own: bigint, other: bigint, state = 'StateReplicate'): RaftStatus => ({
+  raftState: 'StateLeader',
+  term: 4n,
+  progress: { a: { match: own, next: 0n, state }, b: { match: other, next: 0n, state } },
+})
 const healthOf = (text: string, peerStatus = {}) => ({ vitals: {}, metrics: parseMetrics(text), peerStatus })
-const answer = (status: Partial<MemberStatus> = {}, change: Partial<EtcdAnswer> = {}): EtcdAnswer =>
-  ({ status: { ...STATUS, ...status }, members: ['a', 'b'].map(memberOf), raft: raftWith(12n, 12n), rttMs: 1, ...change })
+const answer = (status: Partial<MemberStatus> = {}, change: Partial<EtcdAnswer> = {}): EtcdAnswer => ({
+  status: { ...STATUS, ...status },
+  members: ['a', 'b'].map(memberOf),
+  raft: raftWith(12n, 12n),
+  rttMs: 1,
+  ...change,
+})
 const rulesIn = (each: EtcdAnswer): string[] => availabilityOf(each).readings.map(({ rule }) => rule)
 
 test('a database at its quota stops writes before the alarm, on a follower too', () => {
@@ -29,7 +52,9 @@ test('a database at its quota stops writes before the alarm, on a follower too',
 test('a gap of more than 5,000 entries refuses writes at the leader, and is a warning at a follower', () => {
   expect(availabilityOf(answer({ raftIndex: 5_012n }))).toEqual({ readings: [] })
   expect(availabilityOf(answer({ raftIndex: 5_013n })).writesRefused).toBe('etcd.too-many-requests')
-  expect(availabilityOf(answer({ raftIndex: 5_013n, leader: 'b' }))).toEqual({ readings: [{ rule: 'etcd.apply-behind' }] })
+  expect(availabilityOf(answer({ raftIndex: 5_013n, leader: 'b' }))).toEqual({
+    readings: [{ rule: 'etcd.apply-behind' }],
+  })
 })
 
 test('who has entries to process', () => {
@@ -37,18 +62,24 @@ test('who has entries to process', () => {
   expect(behind({})).toEqual({})
   expect(behind({ raft: raftWith(13n, 11n) })).toEqual({ a: 12n, b: 11n })
   expect(behind({ raft: raftWith(12n, 11n), health: healthOf('', { b: 'down' }) })).toEqual({})
-  const pendingAt = (applied: number) => healthOf(`etcd_server_proposals_pending 1\netcd_server_proposals_applied_total ${applied}`)
+  const pendingAt = (applied: number) =>
+    healthOf(`etcd_server_proposals_pending 1\netcd_server_proposals_applied_total ${applied}`)
   expect([behind({ health: pendingAt(12) }), behind({ health: pendingAt(11) })]).toEqual([{ a: 12n }, {}])
 })
 
 test('a stalled leader refuses writes unless it is deposed, and a stalled follower does not count', () => {
   const stalled = new Set(['a'])
   expect(availabilityOf(answer({}, { stalled })).writesRefused).toBe('etcd.leader-stalled')
-  expect(availabilityOf(answer({}, { stalled, raft: { raftState: 'StateFollower', term: 5n, progress: {} } })).writesRefused).toBeUndefined()
-  expect(availabilityOf(answer({}, { stalled: new Set(['b']) })))
-    .toMatchObject({ ineligible: [{ memberId: 'b', reason: 'unhealthy' }], readings: [{ rule: 'etcd.follower-stalled', about: 'b' }] })
-  expect(availabilityOf(answer({}, { stalled: new Set(['b']), raft: raftWith(12n, 0n, 'StateSnapshot') })))
-    .toMatchObject({ ineligible: [{ reason: 'syncing' }], readings: [] })
+  expect(
+    availabilityOf(answer({}, { stalled, raft: { raftState: 'StateFollower', term: 5n, progress: {} } })).writesRefused,
+  ).toBeUndefined()
+  expect(availabilityOf(answer({}, { stalled: new Set(['b']) }))).toMatchObject({
+    ineligible: [{ memberId: 'b', reason: 'unhealthy' }],
+    readings: [{ rule: 'etcd.follower-stalled', about: 'b' }],
+  })
+  expect(
+    availabilityOf(answer({}, { stalled: new Set(['b']), raft: raftWith(12n, 0n, 'StateSnapshot') })),
+  ).toMatchObject({ ineligible: [{ reason: 'syncing' }], readings: [] })
 })
 
 test('writes are in doubt if /health hides an alarm', () => {
@@ -57,7 +88,8 @@ test('writes are in doubt if /health hides an alarm', () => {
 })
 
 test('a peer is up only while its messages arrive', () => {
-  const reading = (bytes: number) => parseMetrics(`etcd_network_active_peers{Local="a",Remote="b"} 1
+  const reading = (bytes: number) =>
+    parseMetrics(`etcd_network_active_peers{Local="a",Remote="b"} 1
 etcd_network_active_peers{Local="a",Remote="c"} 1
 etcd_network_active_peers{Local="a",Remote="d"} 0
 etcd_network_peer_received_bytes_total{From="0"} ${bytes}
@@ -71,10 +103,14 @@ etcd_network_peer_received_bytes_total{From="c"} 500
 test('a member that never started is down and named, and a removed peer is left out', () => {
   const members = [memberOf('a'), { ...memberOf('b'), name: '', clientURLs: [] }]
   const { said } = answerOf(answer({}, { members, health: healthOf('', { gone: 'down' }) }))
-  expect([said.peerStatus, said.readings]).toEqual([{ b: 'down' }, [{ rule: 'etcd.member-unstarted', about: null, subject: 'b' }]])
+  expect([said.peerStatus, said.readings]).toEqual([
+    { b: 'down' },
+    [{ rule: 'etcd.member-unstarted', about: null, subject: 'b' }],
+  ])
 })
 
 test('a leader that hands over marks the switchover as planned', () => {
-  const handingTo = (leadtransferee: string) => answerOf(answer({}, { raft: { ...raftWith(12n, 12n), leadtransferee } })).said.isSwitchingOver
+  const handingTo = (leadtransferee: string) =>
+    answerOf(answer({}, { raft: { ...raftWith(12n, 12n), leadtransferee } })).said.isSwitchingOver
   expect([handingTo('0'), handingTo('b')]).toEqual([undefined, true])
 })

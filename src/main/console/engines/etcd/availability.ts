@@ -23,13 +23,24 @@ const leads = ({ status, raft }: EtcdAnswer): boolean =>
 
 /** The log index of each member that has entries to process: its own applied index, and the match index of voters. */
 export function behindIn(answer: EtcdAnswer): ReadonlyMap<string, bigint> {
-  const { status: { header: { member_id: own }, raftIndex, raftAppliedIndex, leader }, raft, members, health } = answer
+  const {
+    status: {
+      header: { member_id: own },
+      raftIndex,
+      raftAppliedIndex,
+      leader,
+    },
+    raft,
+    members,
+    health,
+  } = answer
   // From 3.6 on the leader's match index moves only once its disk has the entry, so proposals are the only sign.
   const hasProposals = (health?.metrics?.pending ?? 0) > 0 && health?.metrics?.applied === Number(raftAppliedIndex)
-  const hasEntries = raftIndex > raftAppliedIndex
-    || (leads(answer) && (hasProposals || (raft?.progress[own]?.match ?? 0n) > raftAppliedIndex))
+  const hasEntries =
+    raftIndex > raftAppliedIndex ||
+    (leads(answer) && (hasProposals || (raft?.progress[own]?.match ?? 0n) > raftAppliedIndex))
   const behind = new Map(hasEntries && leader !== NO_LEADER ? [[own, raftAppliedIndex]] : [])
-  for (const member of leads(answer) ? members ?? [] : []) {
+  for (const member of leads(answer) ? (members ?? []) : []) {
     const match = raft?.progress[member.ID]?.match ?? raftIndex
     const isAway = member.isLearner || isUnstarted(member) || health?.peerStatus[member.ID] === 'down'
     if (member.ID !== own && !isAway && match < raftIndex) behind.set(member.ID, match)
@@ -42,26 +53,36 @@ type Availability = Pick<GroupObservation, 'writesRefused' | 'writesInDoubt' | '
 export function availabilityOf(answer: EtcdAnswer): Availability & { readonly readings: readonly Reading[] } {
   const { status, raft, stalled = new Set() } = answer
   const own = status.header.member_id
-  const blocked: EngineRuleCode | null = status.raftIndex - status.raftAppliedIndex > APPLY_GAP_MAX
-    ? 'etcd.too-many-requests'
-    : stalled.has(own) ? 'etcd.leader-stalled' : null
+  const blocked: EngineRuleCode | null =
+    status.raftIndex - status.raftAppliedIndex > APPLY_GAP_MAX
+      ? 'etcd.too-many-requests'
+      : stalled.has(own)
+        ? 'etcd.leader-stalled'
+        : null
   const writesRefused = leads(answer) ? blocked : null
   const isInDoubt = leads(answer) && answer.areAlarmsUnknown === true
   // Every member checks its quota when it applies a write, and raises the alarm for all.
-  const isFull = status.dbSize + PUT_BYTES_MIN >= (quotaOf(answer) ?? Infinity)
-    && !status.errors.some((error) => error.includes('NOSPACE'))
-  const ineligible = [...stalled].filter((id) => id !== own).map((memberId): Ineligibility =>
-    (raft?.progress[memberId]?.state === 'StateSnapshot'
-      ? { memberId, reason: 'syncing', setting: 'StateSnapshot' }
-      : { memberId, reason: 'unhealthy', setting: 'match < commit' }))
+  const isFull =
+    status.dbSize + PUT_BYTES_MIN >= (quotaOf(answer) ?? Infinity) &&
+    !status.errors.some((error) => error.includes('NOSPACE'))
+  const ineligible = [...stalled]
+    .filter((id) => id !== own)
+    .map((memberId): Ineligibility =>
+      raft?.progress[memberId]?.state === 'StateSnapshot'
+        ? { memberId, reason: 'syncing', setting: 'StateSnapshot' }
+        : { memberId, reason: 'unhealthy', setting: 'match < commit' },
+    )
 
   const readings: Reading[] = ineligible.flatMap(({ memberId, reason }) =>
-    (reason === 'syncing' ? [] : [{ rule: 'etcd.follower-stalled', about: memberId }]))
+    reason === 'syncing' ? [] : [{ rule: 'etcd.follower-stalled', about: memberId }],
+  )
   if (blocked !== null && !status.isLearner) readings.push({ rule: writesRefused ?? 'etcd.apply-behind' })
   if (isInDoubt) readings.push({ rule: 'etcd.alarms-unknown' })
   if (isFull) readings.push({ rule: 'etcd.quota-reached', about: null })
   return {
-    readings, ...(writesRefused && { writesRefused }), ...(isInDoubt && { writesInDoubt: 'etcd.alarms-unknown' }),
+    readings,
+    ...(writesRefused && { writesRefused }),
+    ...(isInDoubt && { writesInDoubt: 'etcd.alarms-unknown' }),
     ...(ineligible.length > 0 && { ineligible }),
   }
 }

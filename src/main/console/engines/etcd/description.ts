@@ -7,13 +7,37 @@ export const CANARY_KEY = 'quorate/canary'
 export const HTTP_PORT = 'http-port'
 
 export const ETCD: Expected = {
-  id: 'etcd', name: 'etcd', tls: { scheme: 'etcds' }, defaultPort: 2379, fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
-  greeting: { path: '/version', pattern: /"etcdserver"\s*:\s*"/ }, needsPassword: true, rules: RULES, exported: EXPORTED,
-  options: [{ name: HTTP_PORT, label: { en: 'Port of /metrics, if not the client port', 'zh-CN': '/metrics 的端口（如不是客户端端口）' }, usual: '' }],
-  sharedRules: [
-    'quorum-lost', 'no-leader', 'members-disagree', 'cannot-take-over', 'quorum-at-risk', 'low-availability', 'engine-alarm',
-    'replication-lag', 'leader-changes', 'slow-disk', 'quota', 'clock-offset',
+  id: 'etcd',
+  name: 'etcd',
+  tls: { scheme: 'etcds' },
+  defaultPort: 2379,
+  fields: ['ca', 'certificate', 'key', 'serverName', 'user', 'password'],
+  greeting: { path: '/version', pattern: /"etcdserver"\s*:\s*"/ },
+  needsPassword: true,
+  rules: RULES,
+  exported: EXPORTED,
+  options: [
+    {
+      name: HTTP_PORT,
+      label: { en: 'Port of /metrics, if not the client port', 'zh-CN': '/metrics 的端口（如不是客户端端口）' },
+      usual: '',
+    },
   ],
-  metrics: CHARTS, canaryTarget: CANARY_KEY,
+  sharedRules: [
+    'quorum-lost',
+    'no-leader',
+    'members-disagree',
+    'cannot-take-over',
+    'quorum-at-risk',
+    'low-availability',
+    'engine-alarm',
+    'replication-lag',
+    'leader-changes',
+    'slow-disk',
+    'quota',
+    'clock-offset',
+  ],
+  metrics: CHARTS,
+  canaryTarget: CANARY_KEY,
   atHand: () => import('./at-hand'),
 }

@@ -1,6 +1,13 @@
 /** One member's channel: every call has its own deadline, and a dead member holds up nobody else. */
 import {
-  Client, connectivityState, credentials, Metadata, status as Code, type ChannelOptions, type MethodDefinition, type ServiceError,
+  Client,
+  connectivityState,
+  credentials,
+  Metadata,
+  status as Code,
+  type ChannelOptions,
+  type MethodDefinition,
+  type ServiceError,
 } from '@grpc/grpc-js'
 import * as v from 'valibot'
 import { fail, ok, type Result } from '../../../../core/base'
@@ -10,9 +17,19 @@ import { ANSWER_BYTES_MAX } from '../limits'
 import type { TlsMaterial } from '../pem'
 import type { Tunnel } from '../ports'
 import { splitEndpoint } from '../transport'
-import { authenticateSchema, memberListSchema, METHODS, rangeSchema, statusSchema, type EtcdStatus, type MemberList } from './protocol'
+import {
+  authenticateSchema,
+  memberListSchema,
+  METHODS,
+  rangeSchema,
+  statusSchema,
+  type EtcdStatus,
+  type MemberList,
+} from './protocol'
 
-export type CallOutcome<Value> = { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly error: ServiceError }
+export type CallOutcome<Value> =
+  | { readonly ok: true; readonly value: Value }
+  | { readonly ok: false; readonly error: ServiceError }
 
 const CHANNEL_OPTIONS: ChannelOptions = {
   // A member is dialled directly: no proxy from the environment, no sharing of connections, no retries behind our back.
@@ -51,8 +68,19 @@ export class EtcdEndpoint {
     const given = this.#tls?.serverName ?? null
     // gRPC takes every socket file for "localhost": the member's own name is verified and told to it all the same.
     const name = given ?? (this.#tunnel === null ? null : splitEndpoint(this.endpoint).host)
-    const options = name === null ? CHANNEL_OPTIONS : { ...CHANNEL_OPTIONS, 'grpc.ssl_target_name_override': name, 'grpc.default_authority': given ?? this.endpoint }
-    return new Client(this.#tunnel === null ? this.endpoint : `unix:${this.#tunnel.file}`, channelCredentials(this.#tls), options)
+    const options =
+      name === null
+        ? CHANNEL_OPTIONS
+        : {
+            ...CHANNEL_OPTIONS,
+            'grpc.ssl_target_name_override': name,
+            'grpc.default_authority': given ?? this.endpoint,
+          }
+    return new Client(
+      this.#tunnel === null ? this.endpoint : `unix:${this.#tunnel.file}`,
+      channelCredentials(this.#tls),
+      options,
+    )
   }
 
   /** True where a connection stands, so that a call's duration is a round trip and not a handshake. */
@@ -71,7 +99,13 @@ export class EtcdEndpoint {
 
   /** A token for calls to follow. */
   async authenticate(user: string, password: string, deadlineMs: number): Promise<CallOutcome<string>> {
-    const answer = await this.#call(METHODS.authenticate, { name: user, password }, authenticateSchema, null, deadlineMs)
+    const answer = await this.#call(
+      METHODS.authenticate,
+      { name: user, password },
+      authenticateSchema,
+      null,
+      deadlineMs,
+    )
     return answer.ok ? { ok: true, value: answer.value.token } : answer
   }
 
@@ -87,7 +121,10 @@ export class EtcdEndpoint {
     return this.#call(METHODS.put, { key: Buffer.from(key), value: Buffer.from(value) }, v.unknown(), token, Infinity)
   }
 
-  /** A connection that lost its other end without a word would be waited on for minutes. Calls still open on it are cut off. */
+  /**
+   * A connection that lost its other end without a word would be waited on for minutes. Calls still open on it are cut
+   * off.
+   */
   redial(): void {
     const old = this.#client
     this.#client = this.#dial()
@@ -99,18 +136,29 @@ export class EtcdEndpoint {
   }
 
   async #call<Schema extends v.GenericSchema>(
-    method: MethodDefinition<object, object>, request: object, schema: Schema, token: string | null, deadlineMs: number,
+    method: MethodDefinition<object, object>,
+    request: object,
+    schema: Schema,
+    token: string | null,
+    deadlineMs: number,
   ): Promise<CallOutcome<v.InferOutput<Schema>>> {
     const metadata = new Metadata()
     if (token !== null) metadata.set('token', token)
     // Without a leader the member then fails the call at once, and does not wait for an election.
     if (method === METHODS.authenticate) metadata.set('hasleader', 'true')
     const outcome = await new Promise<CallOutcome<object>>((resolve) => {
-      this.#client.makeUnaryRequest(method.path, method.requestSerialize, method.responseDeserialize, request, metadata,
-        { deadline: deadlineMs }, (error, value) => {
+      this.#client.makeUnaryRequest(
+        method.path,
+        method.requestSerialize,
+        method.responseDeserialize,
+        request,
+        metadata,
+        { deadline: deadlineMs },
+        (error, value) => {
           if (error !== null) resolve({ ok: false, error })
           else resolve({ ok: true, value: value ?? {} })
-        })
+        },
+      )
     })
     if (!outcome.ok) return outcome
     const parsed = parse(schema, outcome.value)
@@ -118,11 +166,18 @@ export class EtcdEndpoint {
   }
 }
 
-function parse<Schema extends v.GenericSchema>(schema: Schema, value: unknown): Result<v.InferOutput<Schema>, 'strange'> {
+function parse<Schema extends v.GenericSchema>(
+  schema: Schema,
+  value: unknown,
+): Result<v.InferOutput<Schema>, 'strange'> {
   const result = v.safeParse(schema, value)
   return result.success ? ok(result.output) : fail('strange', result.issues[0].message)
 }
 
 function strangeAnswer(why: string): ServiceError {
-  return Object.assign(new Error(why), { code: Code.UNIMPLEMENTED, details: `the answer is not etcd's: ${why}`, metadata: new Metadata() })
+  return Object.assign(new Error(why), {
+    code: Code.UNIMPLEMENTED,
+    details: `the answer is not etcd's: ${why}`,
+    metadata: new Metadata(),
+  })
 }

@@ -11,7 +11,11 @@ export const EXPORTED: Exported = {
     'flush-p99-ms': { metric: FLUSH, as: { percentile: 0.99 } },
     'commit-p50-ms': { metric: COMMIT, as: { percentile: 0.5 } },
     'commit-p99-ms': { metric: COMMIT, as: { percentile: 0.99 } },
-    'requests-per-second': { metric: 'grpc_server_started_total', where: 'grpc_type="unary",grpc_method!~"Status|MemberList"', as: 'per-second' },
+    'requests-per-second': {
+      metric: 'grpc_server_started_total',
+      where: 'grpc_type="unary",grpc_method!~"Status|MemberList"',
+      as: 'per-second',
+    },
     'proposals-pending': { metric: 'etcd_server_proposals_pending' },
     'proposals-failed-per-second': { metric: 'etcd_server_proposals_failed_total', as: 'per-second' },
     'leader-changes-per-hour': { metric: 'etcd_server_leader_changes_seen_total', as: 'per-hour' },

@@ -22,24 +22,43 @@ export function refusalOf(error: ServiceError, hasPassword: boolean): StatusRefu
 export function withoutStatus(endpoint: string, refusal: StatusRefusal): Trouble {
   const instead = `name the port of /metrics with the option ${HTTP_PORT}`
   return refusal === 'status-denied'
-    ? trouble('no-rights', 'auth-failed', 'auth', `${endpoint} accepts the login, but this version of etcd shows its status only to the role root.`,
-      `Upgrade to 3.5.32 or 3.6.12, grant the role root, or ${instead}.`)
-    : trouble('unreachable', 'unknown', 'auth', `${endpoint} answers, but gives no token: a login needs a quorum.`,
-      `Bring the other members back, or ${instead}.`)
+    ? trouble(
+        'no-rights',
+        'auth-failed',
+        'auth',
+        `${endpoint} accepts the login, but this version of etcd shows its status only to the role root.`,
+        `Upgrade to 3.5.32 or 3.6.12, grant the role root, or ${instead}.`,
+      )
+    : trouble(
+        'unreachable',
+        'unknown',
+        'auth',
+        `${endpoint} answers, but gives no token: a login needs a quorum.`,
+        `Bring the other members back, or ${instead}.`,
+      )
 }
 
 /** Where the text of a failed call says too little, `vague` is set and the transport should be looked at. */
 export type GrpcTrouble = Trouble & { readonly vague: boolean }
 const clear = (told: Trouble): GrpcTrouble => ({ ...told, vague: false })
 const vague = (told: Trouble): GrpcTrouble => ({ ...told, vague: true })
-const rejected = (message: string, hint: string): GrpcTrouble => clear(trouble('auth-failed', 'auth-failed', 'auth', message, hint))
+const rejected = (message: string, hint: string): GrpcTrouble =>
+  clear(trouble('auth-failed', 'auth-failed', 'auth', message, hint))
 
 /** From a gRPC call that ended with an error. */
-export function fromGrpc(endpoint: string, error: ServiceError, step: ProbeStep['step'], timeoutMs: number): GrpcTrouble {
+export function fromGrpc(
+  endpoint: string,
+  error: ServiceError,
+  step: ProbeStep['step'],
+  timeoutMs: number,
+): GrpcTrouble {
   const { code, details } = error
   if (code === Code.DEADLINE_EXCEEDED) return clear(timedOut(endpoint, step, timeoutMs))
   if (/authentication failed, invalid user ID or password/i.test(details)) {
-    return rejected(`${endpoint} does not accept the user name or the password.`, 'Check both, then authenticate again.')
+    return rejected(
+      `${endpoint} does not accept the user name or the password.`,
+      'Check both, then authenticate again.',
+    )
   }
   if (isAuthDisabled(error)) {
     return rejected(`${endpoint} has no authentication enabled.`, 'Attach the cluster without user and password.')
@@ -50,6 +69,9 @@ export function fromGrpc(endpoint: string, error: ServiceError, step: ProbeStep[
   if (code === Code.UNIMPLEMENTED) return vague(wrongEngine(endpoint, ETCD, 'it does not know the etcd v3 API'))
   if (/ECONNREFUSED/.test(details)) return clear(refused(endpoint))
   const failed = (message: string, hint: string): Trouble => trouble('unreachable', 'unknown', step, message, hint)
-  if (/^etcdserver: /.test(details)) return clear(failed(`${endpoint} answers with an error: ${details}.`, 'See the log of that member.'))
-  return vague(failed(`The question to ${endpoint} failed: ${details || error.message}.`, 'Check that etcd runs there.'))
+  if (/^etcdserver: /.test(details))
+    return clear(failed(`${endpoint} answers with an error: ${details}.`, 'See the log of that member.'))
+  return vague(
+    failed(`The question to ${endpoint} failed: ${details || error.message}.`, 'Check that etcd runs there.'),
+  )
 }

@@ -15,7 +15,10 @@ const whole = (value = 0): bigint => BigInt(Math.floor(value))
 
 /** Null if /metrics does not show enough. Only /debug/vars has the term and the leader's id. */
 export function statusFromPages(
-  metrics: Metrics, raft: RaftStatus | null, clusterId: string | null, errors: readonly string[],
+  metrics: Metrics,
+  raft: RaftStatus | null,
+  clusterId: string | null,
+  errors: readonly string[],
 ): MemberStatus | null {
   const { serverId, hasLeader, isLeader } = metrics
   if (serverId === undefined || hasLeader === undefined) return null
@@ -24,8 +27,12 @@ export function statusFromPages(
     version: metrics.version ?? '',
     leader: raft?.lead ?? (isLeader === 1 ? serverId : hasLeader === 1 ? null : NO_LEADER),
     raftTerm: raft?.term ?? null,
-    raftIndex: whole(metrics.committed), raftAppliedIndex: whole(metrics.applied),
-    dbSize: whole(metrics.sizeBytes), dbSizeInUse: whole(metrics.inUseBytes), dbSizeQuota: 0n,
-    isLearner: metrics.isLearner === 1, errors: [...errors],
+    raftIndex: whole(metrics.committed),
+    raftAppliedIndex: whole(metrics.applied),
+    dbSize: whole(metrics.sizeBytes),
+    dbSizeInUse: whole(metrics.inUseBytes),
+    dbSizeQuota: 0n,
+    isLearner: metrics.isLearner === 1,
+    errors: [...errors],
   }
 }

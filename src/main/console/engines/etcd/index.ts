@@ -44,11 +44,21 @@ function describe(endpoint: string, answer: EtcdAnswer): ProbeStep {
 function describeMembers(endpoint: string, answer: EtcdAnswer): ProbeStep {
   const failed = (text: string, hint: string): ProbeStep => ({ endpoint, step: 'members', ok: false, text, hint })
   if (isProxy(answer)) return failed('This is a gRPC proxy, which hides the members.', 'Give the address of a member.')
-  if (answer.members !== null) return membersNamed(endpoint, answer.members.map((each) => each.name || each.ID))
-  return failed('This member does not tell its member list.', 'A learner never does, and a voter may need a token. Give the addresses of the others.')
+  if (answer.members !== null)
+    return membersNamed(
+      endpoint,
+      answer.members.map((each) => each.name || each.ID),
+    )
+  return failed(
+    'This member does not tell its member list.',
+    'A learner never does, and a voter may need a token. Give the addresses of the others.',
+  )
 }
 
-/** A client port may serve gRPC alone: only a Status call tells whether it is etcd that answers HTTP like another server. */
+/**
+ * A client port may serve gRPC alone: only a Status call tells whether it is etcd that answers HTTP like another
+ * server.
+ */
 async function isOther(endpoint: string, access: Access, deadlineMs: number): Promise<boolean> {
   const bare = new EtcdMemberConnection(endpoint, { ...access, auth: null })
   const outcome = await bare.channel.status(null, deadlineMs)
@@ -56,10 +66,19 @@ async function isOther(endpoint: string, access: Access, deadlineMs: number): Pr
   return !outcome.ok && fromGrpc(endpoint, outcome.error, 'status', deadlineMs - Date.now()).vague
 }
 
-export async function examine(endpoint: string, access: Access, greeting: Greeting, deadlineMs: number): Promise<Examined> {
+export async function examine(
+  endpoint: string,
+  access: Access,
+  greeting: Greeting,
+  deadlineMs: number,
+): Promise<Examined> {
   const steps: ProbeStep[] = []
-  const stopWith = (trouble: Trouble): Examined => ({ steps: [...steps, failedStep(endpoint, trouble)], outcome: { ok: false, trouble } })
-  if ((greeting.kind === 'http' || greeting.kind === 'other') && (await isOther(endpoint, access, deadlineMs))) return stopWith(wrongEngine(endpoint, ETCD, greeting.what))
+  const stopWith = (trouble: Trouble): Examined => ({
+    steps: [...steps, failedStep(endpoint, trouble)],
+    outcome: { ok: false, trouble },
+  })
+  if ((greeting.kind === 'http' || greeting.kind === 'other') && (await isOther(endpoint, access, deadlineMs)))
+    return stopWith(wrongEngine(endpoint, ETCD, greeting.what))
   const member = new EtcdMemberConnection(endpoint, access)
   try {
     const auth = await askAuth(endpoint, member, deadlineMs)
@@ -68,7 +87,8 @@ export async function examine(endpoint: string, access: Access, greeting: Greeti
     const read = await member.read(Math.max(1_000, deadlineMs - Date.now()))
     // A port that has answered in gRPC is etcd, whatever it made of the greeting.
     const isEtcd = greeting.kind !== 'silent' || (!read.ok && read.trouble.step === 'auth')
-    if (!read.ok) return stopWith(isEtcd ? read.trouble : explain(ETCD, endpoint, { trouble: null, greeting }, read.trouble))
+    if (!read.ok)
+      return stopWith(isEtcd ? read.trouble : explain(ETCD, endpoint, { trouble: null, greeting }, read.trouble))
     steps.push(describe(endpoint, read.answer), describeMembers(endpoint, read.answer))
     return { steps, outcome: { ok: true, answer: answerOf(read.answer) } }
   } finally {

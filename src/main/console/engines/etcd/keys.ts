@@ -5,7 +5,9 @@ import { EtcdEndpoint } from './endpoint'
 import { isAuthDisabled, isStaleToken } from './failure'
 import { AUTHENTICATE_TIMEOUT_MS } from './limits'
 
-/** A plain timeout is a commit that did not come. One "due to previous leader failure" only shows a change of leader. */
+/**
+ * A plain timeout is a commit that did not come. One "due to previous leader failure" only shows a change of leader.
+ */
 const REFUSAL = /database space exceeded|corrupt cluster|too many requests|request timed out(?!.*previous leader)/
 
 /** Returns a token, or null if none is needed. Throws if the login fails. */
@@ -32,7 +34,10 @@ export async function readKey(endpoint: string, access: Access, key: string): Pr
   }
 }
 
-export const openCanary: NonNullable<Driver['openCanary']> = async ({ endpoint }, access): Promise<CanaryConnection> => {
+export const openCanary: NonNullable<Driver['openCanary']> = async (
+  { endpoint },
+  access,
+): Promise<CanaryConnection> => {
   const channel = new EtcdEndpoint(endpoint, access)
   let token = await logIn(channel, access.auth).catch((error: unknown) => {
     channel.close()
@@ -50,6 +55,8 @@ export const openCanary: NonNullable<Driver['openCanary']> = async ({ endpoint }
       if (REFUSAL.test(answer.error.details)) return answer.error.details
       throw new Error(answer.error.details)
     },
-    close: () => { channel.close() },
+    close: () => {
+      channel.close()
+    },
   }
 }

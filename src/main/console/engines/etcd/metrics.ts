@@ -1,4 +1,7 @@
-/** Reads the figures that are wanted from the text of /metrics (the format of Prometheus). Pure. Any other line is ignored. */
+/**
+ * Reads the figures that are wanted from the text of /metrics (the format of Prometheus). Pure. Any other line is
+ * ignored.
+ */
 import type { NodeObservation } from '../../../../core/observation'
 import { METRIC_LINES_MAX } from './limits'
 
@@ -62,20 +65,27 @@ export function parseMetrics(text: string): Metrics {
     const label = LABELS[name]?.exec(labels)?.[1]
     const bound = Number(/\ble="([^"]+)"/.exec(labels)?.[1]?.replace('+Inf', 'Infinity'))
     if (label !== undefined) labelled.get(name)?.set(label, value)
-    else if (name !== FLUSH && name !== COMMIT) sums.set(name, (sums.get(name) ?? 0) + (NO_REQUEST.test(labels) ? 0 : value))
+    else if (name !== FLUSH && name !== COMMIT)
+      sums.set(name, (sums.get(name) ?? 0) + (NO_REQUEST.test(labels) ? 0 : value))
     else if (bound > 0) (name === FLUSH ? flush : commit).set(bound, value)
   }
   const byLabel = (name: string): ReadonlyMap<string, number> => labelled.get(name) ?? new Map()
   return {
-    ...Object.fromEntries(Object.entries(FIGURES).map(([figure, name]) => [figure, sums.get(name)])), flush, commit,
-    serverId: [...byLabel('etcd_server_id').keys()][0], version: [...byLabel('etcd_server_version').keys()][0],
-    activePeers: byLabel('etcd_network_active_peers'), receivedBytes: byLabel('etcd_network_peer_received_bytes_total'),
+    ...Object.fromEntries(Object.entries(FIGURES).map(([figure, name]) => [figure, sums.get(name)])),
+    flush,
+    commit,
+    serverId: [...byLabel('etcd_server_id').keys()][0],
+    version: [...byLabel('etcd_server_version').keys()][0],
+    activePeers: byLabel('etcd_network_active_peers'),
+    receivedBytes: byLabel('etcd_network_peer_received_bytes_total'),
   }
 }
 
 export type PeerStatus = NonNullable<NodeObservation['peerStatus']>
 
-/** A connection outlives a frozen peer by seconds, so a peer is up only if it has sent messages between two readings. */
+/**
+ * A connection outlives a frozen peer by seconds, so a peer is up only if it has sent messages between two readings.
+ */
 export function peerStatusOf(before: Metrics | undefined, { activePeers, receivedBytes }: Metrics): PeerStatus {
   const status: Record<string, 'up' | 'down'> = {}
   for (const [id, connections] of activePeers) {
@@ -96,7 +106,8 @@ export function percentileMs(buckets: Buckets, share: number): number | null {
   const rank = (buckets.get(Infinity) ?? 0) * share
   let [lower, below] = [0, 0]
   for (const [bound, count] of rank > 0 ? buckets : []) {
-    if (count >= rank) return 1_000 * (bound === Infinity ? lower : lower + ((bound - lower) * (rank - below)) / (count - below))
+    if (count >= rank)
+      return 1_000 * (bound === Infinity ? lower : lower + ((bound - lower) * (rank - below)) / (count - below))
     lower = bound
     below = count
   }

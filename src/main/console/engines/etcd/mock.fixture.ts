@@ -1,6 +1,7 @@
 /**
- * Members of etcd 3.5 and 3.6 on loopback, with authentication on. Who may call what follows their source: v3rpc/maintenance.go
- * (Status), v3rpc/util.go (learners), etcdserver/v3_server.go (Authenticate), etcdhttp/health.go and embed/serve.go.
+ * Members of etcd 3.5 and 3.6 on loopback, with authentication on. Who may call what follows their source:
+ * v3rpc/maintenance.go (Status), v3rpc/util.go (learners), etcdserver/v3_server.go (Authenticate), etcdhttp/health.go
+ * and embed/serve.go.
  */
 import { once } from 'node:events'
 import { createServer as createHttpServer, type RequestListener } from 'node:http'
@@ -28,13 +29,18 @@ export interface MockState {
 }
 
 type Call = ServerUnaryCall<{ readonly password?: string }, object>
-interface Refusal { readonly code: Code; readonly details: string }
-const refusal = (code: Code, text: string): Refusal => ({ code, details: `etcdserver: ${text}` })
-const unary = (answer: (call: Call) => object) => (call: Call, done: sendUnaryData<object>): void => {
-  const result = answer(call)
-  if ('details' in result) done(result as Refusal)
-  else done(null, result)
+interface Refusal {
+  readonly code: Code
+  readonly details: string
 }
+const refusal = (code: Code, text: string): Refusal => ({ code, details: `etcdserver: ${text}` })
+const unary =
+  (answer: (call: Call) => object) =>
+  (call: Call, done: sendUnaryData<object>): void => {
+    const result = answer(call)
+    if ('details' in result) done(result as Refusal)
+    else done(null, result)
+  }
 
 function grpcOf(id: number, state: MockState, members: () => readonly object[]): Server {
   const header = { cluster_id: CLUSTER_ID, member_id: id }
@@ -46,27 +52,50 @@ function grpcOf(id: number, state: MockState, members: () => readonly object[]):
   }
   let issued = 0
   const server = new Server()
-  server.addService(SERVICES.auth, { Authenticate: unary(({ request }) => {
-    if (ofLearner !== null) return ofLearner
-    if (state.leader === 0) return refusal(Code.UNAVAILABLE, 'no leader')
-    if (request.password !== MOCK_LOGIN.password) return refusal(Code.INVALID_ARGUMENT, 'authentication failed, invalid user ID or password')
-    const token = `${id}.${(issued += 1)}`
-    state.tokens.add(token)
-    return { header, token }
-  }) })
-  server.addService(SERVICES.cluster, { MemberList: unary((call) => ofLearner ?? withoutLogin(call) ?? { header, members: members() }) })
-  server.addService(SERVICES.maintenance, { Status: unary((call) => withoutLogin(call) ?? (state.version === '3.6.11'
-    ? refusal(Code.PERMISSION_DENIED, 'permission denied')
-    : {
-      header, version: state.version, leader: state.leader, raftTerm: 2, raftIndex: state.committed, raftAppliedIndex: state.applied,
-      dbSize: 20_480, dbSizeInUse: 16_384, dbSizeQuota: 2 ** 31, isLearner: id === 4, errors: state.alarm ? [`alarm:${state.alarm}`] : [],
-    })) })
+  server.addService(SERVICES.auth, {
+    Authenticate: unary(({ request }) => {
+      if (ofLearner !== null) return ofLearner
+      if (state.leader === 0) return refusal(Code.UNAVAILABLE, 'no leader')
+      if (request.password !== MOCK_LOGIN.password)
+        return refusal(Code.INVALID_ARGUMENT, 'authentication failed, invalid user ID or password')
+      const token = `${id}.${(issued += 1)}`
+      state.tokens.add(token)
+      return { header, token }
+    }),
+  })
+  server.addService(SERVICES.cluster, {
+    MemberList: unary((call) => ofLearner ?? withoutLogin(call) ?? { header, members: members() }),
+  })
+  server.addService(SERVICES.maintenance, {
+    Status: unary(
+      (call) =>
+        withoutLogin(call) ??
+        (state.version === '3.6.11'
+          ? refusal(Code.PERMISSION_DENIED, 'permission denied')
+          : {
+              header,
+              version: state.version,
+              leader: state.leader,
+              raftTerm: 2,
+              raftIndex: state.committed,
+              raftAppliedIndex: state.applied,
+              dbSize: 20_480,
+              dbSizeInUse: 16_384,
+              dbSizeQuota: 2 ** 31,
+              isLearner: id === 4,
+              errors: state.alarm ? [`alarm:${state.alarm}`] : [],
+            }),
+    ),
+  })
   return server
 }
 
-const pagesOf = (id: number, state: MockState): RequestListener => ({ url = '' }, response) => {
-  const { version, leader, committed, applied, alarm } = state
-  if (url === '/metrics') return void response.end(`etcd_server_id{server_id="${id}"} 1
+const pagesOf =
+  (id: number, state: MockState): RequestListener =>
+  ({ url = '' }, response) => {
+    const { version, leader, committed, applied, alarm } = state
+    if (url === '/metrics')
+      return void response.end(`etcd_server_id{server_id="${id}"} 1
 etcd_server_version{server_version="${version}"} 1
 etcd_server_has_leader ${Number(leader !== 0)}
 etcd_server_is_leader ${Number(leader === id)}
@@ -77,21 +106,45 @@ etcd_server_quota_backend_bytes 2.147483648e+09
 etcd_mvcc_db_total_size_in_bytes 20480
 process_open_fds ${10 * id}
 `)
-  if (url.startsWith('/health')) {
-    return void response.writeHead(alarm ? 503 : 200).end(JSON.stringify({ health: String(!alarm), reason: alarm ? `ALARM ${alarm}` : '' }))
+    if (url.startsWith('/health')) {
+      return void response
+        .writeHead(alarm ? 503 : 200)
+        .end(JSON.stringify({ health: String(!alarm), reason: alarm ? `ALARM ${alarm}` : '' }))
+    }
+    if (url === '/version') return void response.end(JSON.stringify({ etcdserver: version }))
+    if (url !== '/debug/vars' || state.lacksDebugVars) return void response.writeHead(404).end()
+    const progress = Object.fromEntries(
+      (leader === id ? [1, 2, 3] : []).map((each) => [
+        each,
+        { match: committed, next: committed + 1, state: 'StateReplicate' },
+      ]),
+    )
+    const raftState = leader === id ? 'StateLeader' : leader === 0 ? 'StatePreCandidate' : 'StateFollower'
+    response.end(
+      JSON.stringify({
+        'raft.status': { id: String(id), term: 2, lead: String(leader), raftState, progress, leadtransferee: '0' },
+      }),
+    )
   }
-  if (url === '/version') return void response.end(JSON.stringify({ etcdserver: version }))
-  if (url !== '/debug/vars' || state.lacksDebugVars) return void response.writeHead(404).end()
-  const progress = Object.fromEntries((leader === id ? [1, 2, 3] : []).map((each) => [each, { match: committed, next: committed + 1, state: 'StateReplicate' }]))
-  const raftState = leader === id ? 'StateLeader' : leader === 0 ? 'StatePreCandidate' : 'StateFollower'
-  response.end(JSON.stringify({ 'raft.status': { id: String(id), term: 2, lead: String(leader), raftState, progress, leadtransferee: '0' } }))
-}
 
-export async function mockEtcd(whenOver: (end: () => void) => void, given: Partial<MockState> & { readonly hasLearner?: true } = {}) {
+export async function mockEtcd(
+  whenOver: (end: () => void) => void,
+  given: Partial<MockState> & { readonly hasLearner?: true } = {},
+) {
   const state: MockState = {
-    version: '3.6.12', leader: 1, committed: 9, applied: 9, alarm: null, isGrpcOnly: false, lacksDebugVars: false, tokens: new Set(), ...given,
+    version: '3.6.12',
+    leader: 1,
+    committed: 9,
+    applied: 9,
+    alarm: null,
+    isGrpcOnly: false,
+    lacksDebugVars: false,
+    tokens: new Set(),
+    ...given,
   }
-  const listen = async (accept: (socket: Socket) => void): Promise<{ readonly port: number; readonly stop: () => void }> => {
+  const listen = async (
+    accept: (socket: Socket) => void,
+  ): Promise<{ readonly port: number; readonly stop: () => void }> => {
     const sockets = new Set<Socket>()
     const server: TcpServer = createServer((socket) => {
       sockets.add(socket.on('error', () => undefined))
@@ -105,18 +158,29 @@ export async function mockEtcd(whenOver: (end: () => void) => void, given: Parti
     whenOver(stop)
     return { port: (server.address() as AddressInfo).port, stop }
   }
-  const listed = (): object[] => members.map(({ id, endpoint }) => ({ ID: id, name: `n${id}`, clientURLs: [`http://${endpoint}`], isLearner: id === 4 }))
-  const members = await Promise.all((given.hasLearner ? [1, 2, 3, 4] : [1, 2, 3]).map(async (id) => {
-    const calls = grpcOf(id, state, listed).createConnectionInjector(ServerCredentials.createInsecure())
-    const pages = createHttpServer(pagesOf(id, state))
-    // As etcd does, it tells gRPC from HTTP/1 by the first bytes.
-    const client = await listen((socket) => void socket.once('data', (first: Buffer) => {
-      socket.pause().unshift(first)
-      if (state.isGrpcOnly || first.toString('latin1', 0, 3) === 'PRI') calls.injectConnection(socket)
-      else pages.emit('connection', Duplex.from({ readable: socket, writable: socket }))
+  const listed = (): object[] =>
+    members.map(({ id, endpoint }) => ({
+      ID: id,
+      name: `n${id}`,
+      clientURLs: [`http://${endpoint}`],
+      isLearner: id === 4,
     }))
-    const http = await listen((socket) => void pages.emit('connection', socket))
-    return { id, endpoint: `127.0.0.1:${client.port}`, httpPort: http.port, stop: client.stop }
-  }))
+  const members = await Promise.all(
+    (given.hasLearner ? [1, 2, 3, 4] : [1, 2, 3]).map(async (id) => {
+      const calls = grpcOf(id, state, listed).createConnectionInjector(ServerCredentials.createInsecure())
+      const pages = createHttpServer(pagesOf(id, state))
+      // As etcd does, it tells gRPC from HTTP/1 by the first bytes.
+      const client = await listen(
+        (socket) =>
+          void socket.once('data', (first: Buffer) => {
+            socket.pause().unshift(first)
+            if (state.isGrpcOnly || first.toString('latin1', 0, 3) === 'PRI') calls.injectConnection(socket)
+            else pages.emit('connection', Duplex.from({ readable: socket, writable: socket }))
+          }),
+      )
+      const http = await listen((socket) => void pages.emit('connection', socket))
+      return { id, endpoint: `127.0.0.1:${client.port}`, httpPort: http.port, stop: client.stop }
+    }),
+  )
   return { state, members }
 }

@@ -9,26 +9,48 @@ import { MOCK_LOGIN, mockEtcd } from './mock.fixture'
 
 const ENGINE = { ...ETCD, driver: () => import('./index') }
 const WORDS = sentencesOfRules(ETCD.rules, 'en')
-const THRESHOLDS = { ...DEFAULT_THRESHOLDS, staleAfterMs: 60_000, engineRules: Object.fromEntries(ETCD.rules.map((rule) => [rule.code, rule])) }
+const THRESHOLDS = {
+  ...DEFAULT_THRESHOLDS,
+  staleAfterMs: 60_000,
+  engineRules: Object.fromEntries(ETCD.rules.map((rule) => [rule.code, rule])),
+}
 const WELL = /^Writes go on\. n1 leads.* 3 of 3 voters agree; can lose 1\./
 
 type Mock = Awaited<ReturnType<typeof mockEtcd>>
 const started = (given?: Parameters<typeof mockEtcd>[1]): Promise<Mock> => mockEtcd(onTestFinished, given)
-const targetOf = ({ members }: Mock, change: Partial<Target> = {}): Target =>
-  ({ endpoints: members.slice(0, 3).map(({ endpoint }) => endpoint), tls: null, auth: MOCK_LOGIN, ...change })
+const targetOf = ({ members }: Mock, change: Partial<Target> = {}): Target => ({
+  endpoints: members.slice(0, 3).map(({ endpoint }) => endpoint),
+  tls: null,
+  auth: MOCK_LOGIN,
+  ...change,
+})
 
 /** Returns the function that takes a single look. */
 function observer(target: Target) {
-  const cluster = new ObservedCluster({ clusterId: 'c', engine: ENGINE, target, tls: null, tunnels: null, withheld: null, nowMs: Date.now, timeoutMs: 30_000 })
-  onTestFinished(() => { cluster.close() })
+  const cluster = new ObservedCluster({
+    clusterId: 'c',
+    engine: ENGINE,
+    target,
+    tls: null,
+    tunnels: null,
+    withheld: null,
+    nowMs: Date.now,
+    timeoutMs: 30_000,
+  })
+  onTestFinished(() => {
+    cluster.close()
+  })
   return async () => {
     await cluster.discover()
     const { observations } = cluster.moment()
     const derivation = derive(cluster.moment(), Date.now(), THRESHOLDS)
     const issues = derivation.issues.filter(({ code }) => code.startsWith('etcd.'))
     return {
-      ...derivation, observations, text: say(derivation.sentence, WORDS),
-      codes: [...new Set(issues.map(({ code }) => code))], told: issues.map(({ sentence }) => say(sentence, WORDS)).join(' '),
+      ...derivation,
+      observations,
+      text: say(derivation.sentence, WORDS),
+      codes: [...new Set(issues.map(({ code }) => code))],
+      told: issues.map(({ sentence }) => say(sentence, WORDS)).join(' '),
     }
   }
 }
@@ -36,20 +58,34 @@ function observer(target: Target) {
 describe('where Status takes the role root', () => {
   test.each([false, true])('the pages stand in for it (without /debug/vars: %s)', async (lacksDebugVars) => {
     const seen = await observer(targetOf(await started({ version: '3.6.11', lacksDebugVars })))()
-    expect(seen).toMatchObject({ writes: 'accepted', text: expect.stringMatching(WELL) as string, codes: ['etcd.status-denied'] })
-    expect(seen.told).toContain('The login is accepted, but this version of etcd shows its status only to the role root')
+    expect(seen).toMatchObject({
+      writes: 'accepted',
+      text: expect.stringMatching(WELL) as string,
+      codes: ['etcd.status-denied'],
+    })
+    expect(seen.told).toContain(
+      'The login is accepted, but this version of etcd shows its status only to the role root',
+    )
     expect(seen.observations[0]?.version).toBe('3.6.11')
   })
 
   test('an alarm is read from /health', async () => {
-    expect(await observer(targetOf(await started({ version: '3.6.11', alarm: 'NOSPACE' })))()).toMatchObject({ writes: 'refused' })
+    expect(await observer(targetOf(await started({ version: '3.6.11', alarm: 'NOSPACE' })))()).toMatchObject({
+      writes: 'refused',
+    })
   })
 
   test('without the pages, the probe asks for root or an upgrade', async () => {
     const probed = await probe(ENGINE, targetOf(await started({ version: '3.6.11', isGrpcOnly: true })), Date.now, null)
-    expect(probed).toMatchObject({ value: { failure: {
-      code: 'no-rights', message: expect.stringContaining('accepts the login') as string, hint: expect.stringContaining('3.6.12') as string,
-    } } })
+    expect(probed).toMatchObject({
+      value: {
+        failure: {
+          code: 'no-rights',
+          message: expect.stringContaining('accepts the login') as string,
+          hint: expect.stringContaining('3.6.12') as string,
+        },
+      },
+    })
   })
 })
 
@@ -82,19 +118,28 @@ describe('where Status takes a token', () => {
   test('a learner is asked with the token of a voter', async () => {
     const seen = await observer(targetOf(await started({ hasLearner: true })))()
     expect(seen.text).toMatch(WELL)
-    expect(seen.observations[3]).toMatchObject({ reachability: 'ok', groups: [{ role: 'learner' }], readings: [{ rule: 'etcd.learner' }] })
+    expect(seen.observations[3]).toMatchObject({
+      reachability: 'ok',
+      groups: [{ role: 'learner' }],
+      readings: [{ rule: 'etcd.learner' }],
+    })
   })
 
   test('a learner alone names no members, and so no outage', async () => {
     const mock = await started({ hasLearner: true })
     const seen = await observer(targetOf(mock, { endpoints: [mock.members[3]?.endpoint ?? ''] }))()
-    expect(seen).toMatchObject({ writes: 'unknown', codes: expect.arrayContaining(['etcd.members-unknown']) as string[] })
+    expect(seen).toMatchObject({
+      writes: 'unknown',
+      codes: expect.arrayContaining(['etcd.members-unknown']) as string[],
+    })
   })
 
   test('without a login, or with a wrong one, the members ask for it', async () => {
     const mock = await started()
     for (const auth of [null, { ...MOCK_LOGIN, password: 'wrong' }]) {
-      expect(await probe(ENGINE, targetOf(mock, { auth }), Date.now, null)).toMatchObject({ value: { failure: { code: 'auth-failed' } } })
+      expect(await probe(ENGINE, targetOf(mock, { auth }), Date.now, null)).toMatchObject({
+        value: { failure: { code: 'auth-failed' } },
+      })
     }
   })
 })
@@ -108,17 +153,25 @@ describe('where the client port speaks only gRPC', () => {
 
   test('each member finds its own among the ports of http-port', async () => {
     const mock = await started({ isGrpcOnly: true })
-    const options = { 'http-port': mock.members.map(({ httpPort }) => httpPort).reverse().join() }
+    const options = {
+      'http-port': mock.members
+        .map(({ httpPort }) => httpPort)
+        .reverse()
+        .join(),
+    }
     const seen = await observer(targetOf(mock, { options }))()
     expect(seen).toMatchObject({ codes: [], lag: [{ entries: 0n, basis: 'leader-progress' }, { entries: 0n }] })
     expect(seen.observations.map(({ vitals }) => vitals?.['open-files'])).toEqual([10, 20, 30])
   })
 
-  test.each([(mock: Mock) => String(mock.members[0]?.httpPort), () => 'nonsense', () => '99999'])('the metrics of another member are not taken: %#', async (portOf) => {
-    const mock = await started({ isGrpcOnly: true })
-    const seen = await observer(targetOf(mock, { options: { 'http-port': portOf(mock) } }))()
-    expect(seen.observations[1]?.vitals?.['open-files']).toEqual(unknown('not-reported'))
-  })
+  test.each([(mock: Mock) => String(mock.members[0]?.httpPort), () => 'nonsense', () => '99999'])(
+    'the metrics of another member are not taken: %#',
+    async (portOf) => {
+      const mock = await started({ isGrpcOnly: true })
+      const seen = await observer(targetOf(mock, { options: { 'http-port': portOf(mock) } }))()
+      expect(seen.observations[1]?.vitals?.['open-files']).toEqual(unknown('not-reported'))
+    },
+  )
 })
 
 test('a leader with more than 5,000 entries to apply refuses writes', async () => {

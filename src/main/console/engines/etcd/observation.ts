@@ -1,6 +1,15 @@
 /** From one member's own answers to the record that every view is made of. Pure. */
 import type {
-  Alarm, GroupObservation, Lag, LogObservation, Measured, MemberClaim, PeerObservation, Position, Reading, Role,
+  Alarm,
+  GroupObservation,
+  Lag,
+  LogObservation,
+  Measured,
+  MemberClaim,
+  PeerObservation,
+  Position,
+  Reading,
+  Role,
 } from '../../../../core/observation'
 import { unknown } from '../../../../core/observation'
 import { isDialable } from '../admitted'
@@ -26,18 +35,21 @@ function roleOf({ status, raft }: EtcdAnswer): Measured<Role> {
 }
 
 const ALARM_TEXTS: Readonly<Record<string, string>> = {
-  NOSPACE: 'The database has reached its space quota; the cluster takes no more writes. Compact, defragment every member, then disarm the alarm.',
+  NOSPACE:
+    'The database has reached its space quota; the cluster takes no more writes. Compact, defragment every member, then disarm the alarm.',
   CORRUPT: 'The data of this member differs from that of the others. Stop it and replace it.',
 }
 
 /** Status lists alarms as protobuf text, "memberID:123 alarm:NOSPACE ", and conditions as plain sentences. */
 export function alarmsOf(errors: readonly string[], nameOf: (memberId: string) => string): readonly Alarm[] {
-  return errors.filter((text) => !text.includes('etcdserver: no leader')).map((text): Alarm => {
-    const match = /^\s*(?:memberID:(\d+)\s+)?alarm:([A-Z_]+)\s*$/.exec(text)
-    if (match?.[2] === undefined) return { code: 'ENGINE', text }
-    const raisedBy = match[1] === undefined ? '' : ` Raised by ${nameOf(BigInt(match[1]).toString(16))}.`
-    return { code: match[2], text: `${ALARM_TEXTS[match[2]] ?? `etcd raised ${match[2]}.`}${raisedBy}` }
-  })
+  return errors
+    .filter((text) => !text.includes('etcdserver: no leader'))
+    .map((text): Alarm => {
+      const match = /^\s*(?:memberID:(\d+)\s+)?alarm:([A-Z_]+)\s*$/.exec(text)
+      if (match?.[2] === undefined) return { code: 'ENGINE', text }
+      const raisedBy = match[1] === undefined ? '' : ` Raised by ${nameOf(BigInt(match[1]).toString(16))}.`
+      return { code: match[2], text: `${ALARM_TEXTS[match[2]] ?? `etcd raised ${match[2]}.`}${raisedBy}` }
+    })
 }
 
 /** From 3.6 on a leader counts itself only once its own write is on disk (raft's asynchronous storage writes). */
@@ -60,7 +72,11 @@ function logOf({ status, raft }: EtcdAnswer, position: (value: bigint) => Positi
   }
 }
 
-const FLOWS: Readonly<Record<string, string>> = { StateProbe: 'probe', StateReplicate: 'replicate', StateSnapshot: 'snapshot' }
+const FLOWS: Readonly<Record<string, string>> = {
+  StateProbe: 'probe',
+  StateReplicate: 'replicate',
+  StateSnapshot: 'snapshot',
+}
 
 function lag(entries: Measured<bigint>): Lag {
   const none = unknown('not-reported')
@@ -74,15 +90,23 @@ function peersOf(answer: EtcdAnswer, position: (value: bigint) => Position): rea
   const progress = answer.raft?.progress
   const last = progress?.[own]?.match
   const ids = new Set([...(answer.members ?? []).map((member) => member.ID), ...Object.keys(progress ?? {})])
-  return [...ids].filter((id) => id !== own).map((id): PeerObservation => {
-    const peer = progress?.[id]
-    if (peer === undefined) {
-      const none = unknown('not-reported')
-      return { id, stage: 'flushed', position: none, lag: lag(none), flow: none }
-    }
-    const behind = last === undefined ? unknown('not-reported') : last > peer.match ? last - peer.match : 0n
-    return { id, stage: 'flushed', position: position(peer.match), lag: lag(behind), flow: FLOWS[peer.state] ?? peer.state }
-  })
+  return [...ids]
+    .filter((id) => id !== own)
+    .map((id): PeerObservation => {
+      const peer = progress?.[id]
+      if (peer === undefined) {
+        const none = unknown('not-reported')
+        return { id, stage: 'flushed', position: none, lag: lag(none), flow: none }
+      }
+      const behind = last === undefined ? unknown('not-reported') : last > peer.match ? last - peer.match : 0n
+      return {
+        id,
+        stage: 'flushed',
+        position: position(peer.match),
+        lag: lag(behind),
+        flow: FLOWS[peer.state] ?? peer.state,
+      }
+    })
 }
 
 /** host:port of a client URL; null for a UNIX socket or what is no URL. */
@@ -92,13 +116,19 @@ export function addressOf(clientUrl: string): string | null {
   return `${match[1] ?? ''}:${match[2] ?? (clientUrl.startsWith('https') ? '443' : '80')}`
 }
 
-const knownMember = ({ ID, name, isLearner, clientURLs }: EtcdMember): KnownMember =>
-  ({ id: ID, name, voter: !isLearner, addresses: clientURLs.map(addressOf).filter((address) => address !== null) })
+const knownMember = ({ ID, name, isLearner, clientURLs }: EtcdMember): KnownMember => ({
+  id: ID,
+  name,
+  voter: !isLearner,
+  addresses: clientURLs.map(addressOf).filter((address) => address !== null),
+})
 
 function membersOf(members: readonly EtcdMember[] | null): Measured<readonly MemberClaim[]> {
   if (members === null) return unknown('not-reported')
   return members.map((member) => ({
-    id: member.ID, name: member.name === '' ? member.ID : member.name, voter: !member.isLearner,
+    id: member.ID,
+    name: member.name === '' ? member.ID : member.name,
+    voter: !member.isLearner,
     address: addressOf(member.clientURLs[0] ?? '') ?? member.peerURLs[0] ?? '',
   }))
 }
@@ -112,17 +142,38 @@ function anonymous(answer: EtcdAnswer): Answer {
   const { groups: _groups, peerStatus: _peerStatus, readings = [], ...said } = saidBy({ ...answer, members: null })
   const hasNoLeader = answer.status.leader === NO_LEADER && !isProxied
   const group: GroupObservation = {
-    groupId: GROUP_ID, role: NOT_REPORTED, fence: NOT_REPORTED, leaderId: hasNoLeader ? null : NOT_REPORTED,
-    members: NOT_REPORTED, log: logWith({}), peers: [],
+    groupId: GROUP_ID,
+    role: NOT_REPORTED,
+    fence: NOT_REPORTED,
+    leaderId: hasNoLeader ? null : NOT_REPORTED,
+    members: NOT_REPORTED,
+    log: logWith({}),
+    peers: [],
   }
-  const why: Reading[] = isProxied ? [{ rule: 'etcd.proxy' }] : [...readings, { rule: 'etcd.members-unknown', about: null }]
-  return { clusterId: answer.status.header.cluster_id, memberId: null, members: null, said: { ...said, groups: [group], readings: why } }
+  const why: Reading[] = isProxied
+    ? [{ rule: 'etcd.proxy' }]
+    : [...readings, { rule: 'etcd.members-unknown', about: null }]
+  return {
+    clusterId: answer.status.header.cluster_id,
+    memberId: null,
+    members: null,
+    said: { ...said, groups: [group], readings: why },
+  }
 }
 
 export function answerOf(answer: EtcdAnswer, known: readonly KnownMember[] = []): Answer {
-  const { status: { header }, members } = answer
-  if (isProxy(answer) || (members === null && !known.some(({ id }) => id === header.member_id))) return anonymous(answer)
-  return { clusterId: header.cluster_id, memberId: header.member_id, members: members?.map(knownMember) ?? null, said: saidBy(answer, known) }
+  const {
+    status: { header },
+    members,
+  } = answer
+  if (isProxy(answer) || (members === null && !known.some(({ id }) => id === header.member_id)))
+    return anonymous(answer)
+  return {
+    clusterId: header.cluster_id,
+    memberId: header.member_id,
+    members: members?.map(knownMember) ?? null,
+    said: saidBy(answer, known),
+  }
 }
 
 /** etcd keeps the metrics of removed peers, and has none of a member that never started. */
@@ -137,7 +188,9 @@ function peerStatusIn({ members, health }: EtcdAnswer, known: readonly KnownMemb
 /** What limits the view of this member, and what is special about the members. */
 function noticesOf({ status, members, refusal, portWithoutMetrics }: EtcdAnswer): Reading[] {
   return [
-    ...(members ?? []).filter(isUnstarted).map(({ ID }): Reading => ({ rule: 'etcd.member-unstarted', about: null, subject: ID })),
+    ...(members ?? [])
+      .filter(isUnstarted)
+      .map(({ ID }): Reading => ({ rule: 'etcd.member-unstarted', about: null, subject: ID })),
     ...(status.isLearner ? [{ rule: 'etcd.learner' } as const] : []),
     ...(refusal === undefined ? [] : [{ rule: `etcd.${refusal}`, about: null } as const]),
     ...(portWithoutMetrics === undefined ? [] : [{ rule: 'etcd.no-metrics', detail: portWithoutMetrics } as const]),
@@ -154,7 +207,9 @@ export function saidBy(answer: EtcdAnswer, known: readonly KnownMember[] = []): 
     groupId: GROUP_ID,
     role: roleOf(answer),
     fence: status.raftTerm === null ? NOT_REPORTED : { kind: 'raft-term', value: status.raftTerm },
-    ...(status.leader === null ? { leaderId: NOT_REPORTED, followsUnnamed: true } : { leaderId: status.leader === NO_LEADER ? null : status.leader }),
+    ...(status.leader === null
+      ? { leaderId: NOT_REPORTED, followsUnnamed: true }
+      : { leaderId: status.leader === NO_LEADER ? null : status.leader }),
     members: membersOf(answer.members),
     log: logOf(answer, position),
     peers: peersOf(answer, position),
@@ -164,7 +219,11 @@ export function saidBy(answer: EtcdAnswer, known: readonly KnownMember[] = []): 
   // A known member has the endpoints that the user gave before those that it advertises.
   const clientAddress = answer.members === null ? advertised?.at(-1) : advertised?.[0]
   return {
-    rttMs: answer.rttMs, reachability: 'ok', groups: [group], links: [], alarms: alarmsOf(status.errors, nameOf),
+    rttMs: answer.rttMs,
+    reachability: 'ok',
+    groups: [group],
+    links: [],
+    alarms: alarmsOf(status.errors, nameOf),
     version: status.version === '' ? NOT_REPORTED : status.version,
     storage: {
       usedBytes: status.dbSize === 0n ? NOT_REPORTED : status.dbSize,

@@ -1,4 +1,7 @@
-/** The HTTP pages of one member. They need no user, and are on the client port unless the option `http-port` names another. */
+/**
+ * The HTTP pages of one member. They need no user, and are on the client port unless the option `http-port` names
+ * another.
+ */
 import type { Access } from '../engine'
 import type { Page, PageReader } from '../http'
 import { MEMBERS_MAX } from '../limits'
@@ -30,8 +33,14 @@ export class MemberPages {
     this.#isClientPort = this.port === String(line.port)
     const [, plain, list] = PORTS.exec(this.port) ?? []
     const isPlain = plain !== undefined
-    this.#ports = (list?.split(',') ?? []).map(Number).filter((port) => port > 0 && port < 2 ** 16).slice(0, MEMBERS_MAX)
-      .map((port) => ({ metrics: line.pages({ port, isPlain, handshake: 'each-time' }), others: line.pages({ port, isPlain }) }))
+    this.#ports = (list?.split(',') ?? [])
+      .map(Number)
+      .filter((port) => port > 0 && port < 2 ** 16)
+      .slice(0, MEMBERS_MAX)
+      .map((port) => ({
+        metrics: line.pages({ port, isPlain, handshake: 'each-time' }),
+        others: line.pages({ port, isPlain }),
+      }))
     this.#current = this.#ports.length === 1 ? this.#ports[0] : undefined
   }
 

@@ -1,10 +1,14 @@
 /**
- * How far each follower's log matches the leader's, from the leader's /debug/vars ("raft.status", an expvar on the client port:
- * etcdhttp/debug.go). Not part of the API proper, so its absence is normal and leaves the lag unknown.
+ * How far each follower's log matches the leader's, from the leader's /debug/vars ("raft.status", an expvar on the
+ * client port: etcdhttp/debug.go). Not part of the API proper, so its absence is normal and leaves the lag unknown.
  */
 import * as v from 'valibot'
 
-const index = v.pipe(v.string(), v.regex(/^\d{1,20}$/), v.transform((text) => BigInt(text)))
+const index = v.pipe(
+  v.string(),
+  v.regex(/^\d{1,20}$/),
+  v.transform((text) => BigInt(text)),
+)
 const id = v.pipe(v.string(), v.regex(/^[0-9a-f]{1,16}$/))
 const raftStatusSchema = v.object({
   id: v.optional(id),

@@ -1,6 +1,7 @@
 /**
- * The part of etcd's v3 gRPC API that the console asks, written from the public API (etcd documentation, "API reference";
- * field numbers as in api/etcdserverpb/rpc.proto). Kept as a descriptor in code, so that no file is read at run time.
+ * The part of etcd's v3 gRPC API that the console asks, written from the public API (etcd documentation, "API
+ * reference"; field numbers as in api/etcdserverpb/rpc.proto). Kept as a descriptor in code, so that no file is read at
+ * run time.
  */
 import { fromJSON, type ServiceDefinition } from '@grpc/proto-loader'
 import type { MethodDefinition } from '@grpc/grpc-js'
@@ -15,19 +16,37 @@ const DESCRIPTOR: Parameters<typeof fromJSON>[0] = {
   nested: {
     etcdserverpb: {
       nested: {
-        ResponseHeader: { fields: { cluster_id: field('uint64', 1), member_id: field('uint64', 2), revision: field('int64', 3),
-          raft_term: field('uint64', 4) } },
+        ResponseHeader: {
+          fields: {
+            cluster_id: field('uint64', 1),
+            member_id: field('uint64', 2),
+            revision: field('int64', 3),
+            raft_term: field('uint64', 4),
+          },
+        },
         StatusRequest: { fields: {} },
         StatusResponse: {
           fields: {
-            header: field('ResponseHeader', 1), version: field('string', 2), dbSize: field('int64', 3), leader: field('uint64', 4),
-            raftIndex: field('uint64', 5), raftTerm: field('uint64', 6), raftAppliedIndex: field('uint64', 7), errors: repeated('string', 8),
-            dbSizeInUse: field('int64', 9), isLearner: field('bool', 10), storageVersion: field('string', 11), dbSizeQuota: field('int64', 12),
+            header: field('ResponseHeader', 1),
+            version: field('string', 2),
+            dbSize: field('int64', 3),
+            leader: field('uint64', 4),
+            raftIndex: field('uint64', 5),
+            raftTerm: field('uint64', 6),
+            raftAppliedIndex: field('uint64', 7),
+            errors: repeated('string', 8),
+            dbSizeInUse: field('int64', 9),
+            isLearner: field('bool', 10),
+            storageVersion: field('string', 11),
+            dbSizeQuota: field('int64', 12),
           },
         },
         Member: {
           fields: {
-            ID: field('uint64', 1), name: field('string', 2), peerURLs: repeated('string', 3), clientURLs: repeated('string', 4),
+            ID: field('uint64', 1),
+            name: field('string', 2),
+            peerURLs: repeated('string', 3),
+            clientURLs: repeated('string', 4),
             isLearner: field('bool', 5),
           },
         },
@@ -72,9 +91,16 @@ export const SERVICES = {
   kv: loaded['etcdserverpb.KV'] as ServiceDefinition,
 } as const
 
-const u64 = v.pipe(v.string(), v.regex(/^-?\d{1,20}$/), v.transform((text) => BigInt(text)))
+const u64 = v.pipe(
+  v.string(),
+  v.regex(/^-?\d{1,20}$/),
+  v.transform((text) => BigInt(text)),
+)
 /** Member and cluster ids exceed 2^53; people and etcdctl write them in hexadecimal. */
-const hexId = v.pipe(u64, v.transform((id) => id.toString(16)))
+const hexId = v.pipe(
+  u64,
+  v.transform((id) => id.toString(16)),
+)
 const header = v.object({ cluster_id: hexId, member_id: hexId })
 
 export const statusSchema = v.object({
@@ -95,8 +121,15 @@ export type EtcdStatus = v.InferOutput<typeof statusSchema>
 export const memberListSchema = v.object({
   /** A gRPC proxy sends none, and lists itself in place of the members. */
   header: v.nullable(header),
-  members: v.array(v.object({ ID: hexId, name: v.string(), peerURLs: v.array(v.string()), clientURLs: v.array(v.string()),
-    isLearner: v.boolean() })),
+  members: v.array(
+    v.object({
+      ID: hexId,
+      name: v.string(),
+      peerURLs: v.array(v.string()),
+      clientURLs: v.array(v.string()),
+      isLearner: v.boolean(),
+    }),
+  ),
 })
 export type MemberList = v.InferOutput<typeof memberListSchema>
 export type EtcdMember = MemberList['members'][number]

@@ -26,30 +26,44 @@ async function fakeEtcd(password: string): Promise<Fake> {
   let valid = new Set<string>()
   const server = new Server()
   const header = { cluster_id: '1', member_id: '18446744073709551615' }
-  const guarded = (answer: object) => (call: ServerUnaryCall<object, object>, done: sendUnaryData<object>): void => {
-    const token = call.metadata.get('token')[0]
-    if (typeof token === 'string' && valid.has(token)) done(null, answer)
-    else done({ code: Code.UNAUTHENTICATED, details: 'etcdserver: invalid auth token' })
-  }
+  const guarded =
+    (answer: object) =>
+    (call: ServerUnaryCall<object, object>, done: sendUnaryData<object>): void => {
+      const token = call.metadata.get('token')[0]
+      if (typeof token === 'string' && valid.has(token)) done(null, answer)
+      else done({ code: Code.UNAUTHENTICATED, details: 'etcdserver: invalid auth token' })
+    }
   server.addService(SERVICES.auth, {
     Authenticate: (call: ServerUnaryCall<{ password: string }, object>, done: sendUnaryData<object>) => {
       asked += 1
-      if (call.request.password !== password) { done({ code: Code.INVALID_ARGUMENT,
-        details: 'etcdserver: authentication failed, invalid user ID or password' }); return }
+      if (call.request.password !== password) {
+        done({ code: Code.INVALID_ARGUMENT, details: 'etcdserver: authentication failed, invalid user ID or password' })
+        return
+      }
       issued += 1
       valid.add(`token-${String(issued)}`)
       done(null, { header, token: `token-${String(issued)}` })
     },
   })
-  server.addService(SERVICES.maintenance,
-    { Status: guarded({ header, version: '3.5.9', leader: '7', raftTerm: '3', raftIndex: '9', raftAppliedIndex: '9' }) })
+  server.addService(SERVICES.maintenance, {
+    Status: guarded({ header, version: '3.5.9', leader: '7', raftTerm: '3', raftIndex: '9', raftAppliedIndex: '9' }),
+  })
   server.addService(SERVICES.cluster, { MemberList: guarded({ header, members: [] }) })
   const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(),
-      (error, bound) => { if (error === null) resolve(bound); else reject(error) })
+    server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) => {
+      if (error === null) resolve(bound)
+      else reject(error)
+    })
   })
   const fake: Fake = {
-    endpoint: `127.0.0.1:${String(port)}`, revoke: () => { valid = new Set() }, authenticated: () => asked, stop: () => { server.forceShutdown() },
+    endpoint: `127.0.0.1:${String(port)}`,
+    revoke: () => {
+      valid = new Set()
+    },
+    authenticated: () => asked,
+    stop: () => {
+      server.forceShutdown()
+    },
   }
   fakes.push(fake)
   return fake
@@ -84,8 +98,14 @@ describe('a member that wants a token', () => {
     const member = memberOf(fake, 'wrong')
     for (let i = 0; i < 3; i += 1) {
       const outcome = await member.ask(30_000)
-      expect(outcome).toMatchObject({ ok: false, trouble: { code: 'auth-failed', reachability: 'auth-failed',
-        message: expect.stringContaining('user name or the password') as unknown } })
+      expect(outcome).toMatchObject({
+        ok: false,
+        trouble: {
+          code: 'auth-failed',
+          reachability: 'auth-failed',
+          message: expect.stringContaining('user name or the password') as unknown,
+        },
+      })
       expect(JSON.stringify(outcome)).not.toContain('wrong')
     }
     expect(fake.authenticated()).toBe(1)

@@ -54,7 +54,9 @@ export class TokenHolder {
     const now = Date.now()
     if (this.#pending === null && Math.abs(now - this.#lastTriedMs) >= AUTHENTICATE_RETRY_MS) {
       this.#lastTriedMs = now
-      this.#pending = this.#authenticate(this.#access.auth).finally(() => { this.#pending = null })
+      this.#pending = this.#authenticate(this.#access.auth).finally(() => {
+        this.#pending = null
+      })
     }
     if (this.#pending === null) return this.#state
     return orAfter(this.#pending, deadlineMs - now, { kind: 'none' })
@@ -63,7 +65,7 @@ export class TokenHolder {
   async #authenticate({ user, password }: Credentials): Promise<TokenState> {
     const ask = (endpoint: EtcdEndpoint) => endpoint.authenticate(user, password, Date.now() + AUTHENTICATE_TIMEOUT_MS)
     const own = await ask(this.#endpoint)
-    const answer = !own.ok && isOfLearner(own.error) ? (await this.#atVoter(ask)) ?? own : own
+    const answer = !own.ok && isOfLearner(own.error) ? ((await this.#atVoter(ask)) ?? own) : own
     if (answer.ok) this.#state = { kind: 'held', token: answer.value }
     else {
       const trouble = fromGrpc(this.#endpoint.endpoint, answer.error, 'auth', AUTHENTICATE_TIMEOUT_MS)
@@ -74,13 +76,19 @@ export class TokenHolder {
 
   /** Asks the voters in turn, one at each attempt. Null if none is known yet. */
   async #atVoter(ask: (voter: EtcdEndpoint) => Promise<CallOutcome<string>>): Promise<CallOutcome<string> | null> {
-    const addresses = this.known.flatMap(({ voter, addresses: [address] }) => (voter && address !== undefined ? [address] : []))
+    const addresses = this.known.flatMap(({ voter, addresses: [address] }) =>
+      voter && address !== undefined ? [address] : [],
+    )
     const address = addresses[this.#votersAsked++ % addresses.length]
     // The next round may know the voters.
     if (address === undefined) this.#lastTriedMs = Number.NEGATIVE_INFINITY
-    return address === undefined ? null : throughTunnel(this.#access.tunnels ?? null, address, (tunnel) => {
-      const voter = new EtcdEndpoint(address, { tls: this.#access.tls, tunnel })
-      return ask(voter).finally(() => { voter.close() })
-    })
+    return address === undefined
+      ? null
+      : throughTunnel(this.#access.tunnels ?? null, address, (tunnel) => {
+          const voter = new EtcdEndpoint(address, { tls: this.#access.tls, tunnel })
+          return ask(voter).finally(() => {
+            voter.close()
+          })
+        })
   }
 }

@@ -9,7 +9,10 @@ import { parseDebugVars } from './progress'
 describe('who answers', () => {
   test.each([
     ['HTTP/1.1 200 OK\r\n\r\n{"etcdserver":"3.4.23","etcdcluster":"3.4.0"}', { kind: 'expected' }],
-    ['HTTP/1.1 404 Not Found\r\nServer: nginx/1.22\r\n\r\n', { kind: 'http', what: 'an HTTP server (nginx/1.22, status 404 for /version)' }],
+    [
+      'HTTP/1.1 404 Not Found\r\nServer: nginx/1.22\r\n\r\n',
+      { kind: 'http', what: 'an HTTP server (nginx/1.22, status 404 for /version)' },
+    ],
     ['HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n', { kind: 'expects-tls' }],
     ['\x15\x03\x01\x00\x02\x02\x16', { kind: 'expects-tls' }],
     ['SSH-2.0-OpenSSH_9.2\r\n', { kind: 'other', what: 'it says "SSH-2.0-OpenSSH_9.2.."' }],
@@ -24,13 +27,22 @@ describe('who answers', () => {
   })
 })
 
-const grpc = (code: Code, details: string): ServiceError => Object.assign(new Error(details), { code, details, metadata: new Metadata() })
+const grpc = (code: Code, details: string): ServiceError =>
+  Object.assign(new Error(details), { code, details, metadata: new Metadata() })
 
 describe('why it failed', () => {
   test.each([
     [grpc(Code.DEADLINE_EXCEEDED, 'Deadline exceeded'), 'unreachable', 'timeout'],
-    [grpc(Code.UNAVAILABLE, 'No connection established. Last error: connect ECONNREFUSED 127.0.0.1:1'), 'unreachable', 'refused'],
-    [grpc(Code.INVALID_ARGUMENT, 'etcdserver: authentication failed, invalid user ID or password'), 'auth-failed', 'auth-failed'],
+    [
+      grpc(Code.UNAVAILABLE, 'No connection established. Last error: connect ECONNREFUSED 127.0.0.1:1'),
+      'unreachable',
+      'refused',
+    ],
+    [
+      grpc(Code.INVALID_ARGUMENT, 'etcdserver: authentication failed, invalid user ID or password'),
+      'auth-failed',
+      'auth-failed',
+    ],
     [grpc(Code.INVALID_ARGUMENT, 'etcdserver: user name is empty'), 'auth-failed', 'auth-failed'],
     [grpc(Code.PERMISSION_DENIED, 'etcdserver: permission denied'), 'auth-failed', 'auth-failed'],
     [grpc(Code.FAILED_PRECONDITION, 'etcdserver: authentication is not enabled'), 'auth-failed', 'auth-failed'],
@@ -40,8 +52,11 @@ describe('why it failed', () => {
   })
 
   test.each([
-    ['CERT_HAS_EXPIRED', 'has expired'], ['DEPTH_ZERO_SELF_SIGNED_CERT', 'not given'], ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'not issued by the CA'],
-    ['ERR_TLS_CERT_ALTNAME_INVALID', 'another name'], ['ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED', 'asks for a client certificate'],
+    ['CERT_HAS_EXPIRED', 'has expired'],
+    ['DEPTH_ZERO_SELF_SIGNED_CERT', 'not given'],
+    ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'not issued by the CA'],
+    ['ERR_TLS_CERT_ALTNAME_INVALID', 'another name'],
+    ['ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED', 'asks for a client certificate'],
   ])('%s', (code, words) => {
     const told = fromTls('a:1', Object.assign(new Error(code), { code }), false, ETCD)
     expect(told.code).toBe('certificate-rejected')
@@ -50,24 +65,32 @@ describe('why it failed', () => {
   })
 
   test('an unknown name is told as one', () => {
-    expect(fromSocket('nowhere.invalid:1', Object.assign(new Error('x'), { code: 'ENOTFOUND' }))).toMatchObject({ step: 'dns',
-      code: 'unreachable' })
+    expect(fromSocket('nowhere.invalid:1', Object.assign(new Error('x'), { code: 'ENOTFOUND' }))).toMatchObject({
+      step: 'dns',
+      code: 'unreachable',
+    })
   })
 
   test('a port that speaks HTTP explains a failed question', () => {
     const failure = fromGrpc('a:1', grpc(Code.UNAVAILABLE, 'Connection dropped'), 'status', 1_000)
-    expect(explain(ETCD, 'a:1', { trouble: null, greeting: { kind: 'http', what: 'an HTTP server' } }, failure).code).toBe('wrong-engine')
+    expect(
+      explain(ETCD, 'a:1', { trouble: null, greeting: { kind: 'http', what: 'an HTTP server' } }, failure).code,
+    ).toBe('wrong-engine')
     expect(explain(ETCD, 'a:1', { trouble: null, greeting: { kind: 'expected' } }, failure).code).toBe('unreachable')
   })
 })
 
 describe('/debug/vars', () => {
   test('numbers beyond 2^53 are read exactly', () => {
-    const text = '{"cmdline":["etcd"],"memstats":{"a":{"b":1}},"raft.status":{"id":"8e","term":18446744073709551615,"raftState":"StateLeader",'
-      + '"progress":{"8e":{"match":9007199254740993,"next":9007199254740994,"state":"StateReplicate"}},"leadtransferee":"0"},"z":1}'
+    const text =
+      '{"cmdline":["etcd"],"memstats":{"a":{"b":1}},"raft.status":{"id":"8e","term":18446744073709551615,"raftState":"StateLeader",' +
+      '"progress":{"8e":{"match":9007199254740993,"next":9007199254740994,"state":"StateReplicate"}},"leadtransferee":"0"},"z":1}'
     expect(parseDebugVars(text)).toEqual({
-      id: '8e', leadtransferee: '0', raftState: 'StateLeader', term: 18446744073709551615n,
-        progress: { '8e': { match: 9007199254740993n, next: 9007199254740994n, state: 'StateReplicate' } },
+      id: '8e',
+      leadtransferee: '0',
+      raftState: 'StateLeader',
+      term: 18446744073709551615n,
+      progress: { '8e': { match: 9007199254740993n, next: 9007199254740994n, state: 'StateReplicate' } },
     })
   })
 

@@ -8,7 +8,9 @@ import type { Metrics } from './server'
 const STALL_MS = 1_500
 /** A source is up for this long after it has sent something. */
 const FRESH_MS = 5_000
-/** Of the client library: the source cannot be connected to, or the connection broke. A refused login is no such error. */
+/**
+ * Of the client library: the source cannot be connected to, or the connection broke. A refused login is no such error.
+ */
 const CONNECT_ERRORS = [2002, 2003, 2006, 2013]
 
 export class Activity {
@@ -17,7 +19,10 @@ export class Activity {
   #wait: { readonly progress: unknown; readonly sinceMs: number } | null = null
   #isFirstPoll = true
   /** By channel. `changedAtMs` is the poll before the last change, so the sign of life is no older than that. */
-  #received = new Map<string, { readonly mark: string; readonly polledAtMs: number; readonly changedAtMs: number; readonly sameSinceMs: number }>()
+  #received = new Map<
+    string,
+    { readonly mark: string; readonly polledAtMs: number; readonly changedAtMs: number; readonly sameSinceMs: number }
+  >()
 
   constructor(now = (): number => performance.now()) {
     this.#now = now
@@ -25,43 +30,66 @@ export class Activity {
 
   /** `ownQueries`: how many this session has sent. */
   rates(server: Server, galera: Galera | null, ownQueries: number): Metrics {
-    const rates = this.#rates({
-      'mariadb.queries': server.questions - ownQueries, 'mariadb.slow-queries': server.slow_queries, 'mariadb.binlog-rate': server.binlog_bytes_written,
-      'mariadb.rows-changed': server.handler_write + server.handler_update + server.handler_delete,
-      // `wsrep_flow_control_paused` is an average since the start, in which a pause of today drowns.
-      ...(galera && {
-        'mariadb.flow-control': Number(galera.wsrep_flow_control_paused_ns) / 1e9,
-        'mariadb.conflicts': galera.wsrep_local_cert_failures + galera.wsrep_local_bf_aborts,
-      }),
-    }, this.#now())
+    const rates = this.#rates(
+      {
+        'mariadb.queries': server.questions - ownQueries,
+        'mariadb.slow-queries': server.slow_queries,
+        'mariadb.binlog-rate': server.binlog_bytes_written,
+        'mariadb.rows-changed': server.handler_write + server.handler_update + server.handler_delete,
+        // `wsrep_flow_control_paused` is an average since the start, in which a pause of today drowns.
+        ...(galera && {
+          'mariadb.flow-control': Number(galera.wsrep_flow_control_paused_ns) / 1e9,
+          'mariadb.conflicts': galera.wsrep_local_cert_failures + galera.wsrep_local_bf_aborts,
+        }),
+      },
+      this.#now(),
+    )
     const paused = rates['mariadb.flow-control']
-    return { ...rates, ...(paused !== undefined && { 'mariadb.flow-control': Math.min(1, Math.round(100 * paused) / 100) }) }
+    return {
+      ...rates,
+      ...(paused !== undefined && { 'mariadb.flow-control': Math.min(1, Math.round(100 * paused) / 100) }),
+    }
   }
 
-  /** Call it once in each poll. A first poll cannot tell a stall from a busy moment, so it then asks for a second one. */
+  /**
+   * Call it once in each poll. A first poll cannot tell a stall from a busy moment, so it then asks for a second one.
+   */
   stall(isWaiting: boolean, progress: unknown): { readonly isStalled: boolean; readonly moreToTell?: Promise<void> } {
     const [nowMs, isFirst] = [this.#now(), this.#isFirstPoll]
     this.#isFirstPoll = false
     if (!isWaiting) this.#wait = null
     else if (this.#wait === null || this.#wait.progress !== progress) this.#wait = { progress, sinceMs: nowMs }
     if (this.#wait === null) return { isStalled: false }
-    return { isStalled: nowMs - this.#wait.sinceMs >= STALL_MS, ...(isFirst && { moreToTell: sleep(STALL_MS + 50, undefined, { ref: false }) }) }
+    return {
+      isStalled: nowMs - this.#wait.sinceMs >= STALL_MS,
+      ...(isFirst && { moreToTell: sleep(STALL_MS + 50, undefined, { ref: false }) }),
+    }
   }
 
-  /** By channel. An IO thread says Yes for `slave_net_timeout` after its source has fallen silent, so that alone shows nothing. */
+  /**
+   * By channel. An IO thread says Yes for `slave_net_timeout` after its source has fallen silent, so that alone shows
+   * nothing.
+   */
   sourceStatus(sources: readonly Source[]): ReadonlyMap<string, 'up' | 'down'> {
     const [nowMs, before] = [this.#now(), this.#received]
     const status = new Map<string, 'up' | 'down'>()
     this.#received = new Map()
-    for (const { Connection_name: channel, Slave_IO_Running: io, Slave_heartbeat_period: heartbeatSeconds, ...source } of sources) {
+    for (const {
+      Connection_name: channel,
+      Slave_IO_Running: io,
+      Slave_heartbeat_period: heartbeatSeconds,
+      ...source
+    } of sources) {
       if (io === 'Connecting' && CONNECT_ERRORS.includes(source.Last_IO_Errno)) status.set(channel, 'down')
       if (io !== 'Yes') continue
       const mark = `${source.Read_Master_Log_Pos} ${source.Slave_received_heartbeats}`
       const last = before.get(channel)
-      const { changedAtMs, sameSinceMs } = last?.mark === mark ? last : { changedAtMs: last?.polledAtMs ?? -Infinity, sameSinceMs: nowMs }
+      const { changedAtMs, sameSinceMs } =
+        last?.mark === mark ? last : { changedAtMs: last?.polledAtMs ?? -Infinity, sameSinceMs: nowMs }
       this.#received.set(channel, { mark, polledAtMs: nowMs, changedAtMs, sameSinceMs })
       if (nowMs - changedAtMs <= FRESH_MS) status.set(channel, 'up')
-      else if (heartbeatSeconds > 0 && nowMs - sameSinceMs > 1_000 * heartbeatSeconds + FRESH_MS) status.set(channel, 'down')
+      else if (heartbeatSeconds > 0 && nowMs - sameSinceMs > 1_000 * heartbeatSeconds + FRESH_MS)
+        status.set(channel, 'down')
     }
     return status
   }

@@ -13,52 +13,140 @@ const digits = v.pipe(v.string(), v.regex(/^\d{1,20}$/))
 const count = v.pipe(digits, v.toNumber())
 const wide = v.pipe(v.string(), v.regex(/^-?\d{1,20}$/), v.toBigint())
 /** `read_only` has further words for "on" from MariaDB 12. */
-const flag = v.pipe(name, v.transform((word) => word !== 'OFF'))
+const flag = v.pipe(
+  name,
+  v.transform((word) => word !== 'OFF'),
+)
 /** The last error of a thread, without the statement and the row that it may quote: they may hold secrets. */
-const error = v.pipe(v.string(), v.transform((said) => said.slice(0, TEXT_CHARACTERS_MAX).replace(/\.? Default database: .*/s, '').replace(/entry '.*' for key/s, "entry '…' for key").slice(0, ERROR_CHARACTERS_MAX).replace(/[.\s]+$/, '')))
+const error = v.pipe(
+  v.string(),
+  v.transform((said) =>
+    said
+      .slice(0, TEXT_CHARACTERS_MAX)
+      .replace(/\.? Default database: .*/s, '')
+      .replace(/entry '.*' for key/s, "entry '…' for key")
+      .slice(0, ERROR_CHARACTERS_MAX)
+      .replace(/[.\s]+$/, ''),
+  ),
+)
 const rows = <Row extends v.GenericSchema>(row: Row) => v.pipe(v.array(row), v.maxLength(ROWS_MAX))
 
 /** Variables and counters are named in lower case. */
 const SERVER = {
-  version: name, hostname: name, port: count, max_connections: count, threads_connected: count, threads_running: count, slaves_connected: count,
-  read_only: flag, gtid_slave_pos: text,
+  version: name,
+  hostname: name,
+  port: count,
+  max_connections: count,
+  threads_connected: count,
+  threads_running: count,
+  slaves_connected: count,
+  read_only: flag,
+  gtid_slave_pos: text,
   // From 11.1, `transaction_read_only` replaces `tx_read_only`. A server may run without InnoDB.
-  tx_read_only: v.optional(flag), transaction_read_only: v.optional(flag), innodb_read_only: v.optional(flag), innodb_force_recovery: v.optional(count),
-  questions: count, slow_queries: count, handler_write: count, handler_update: count, handler_delete: count, binlog_bytes_written: count,
+  tx_read_only: v.optional(flag),
+  transaction_read_only: v.optional(flag),
+  innodb_read_only: v.optional(flag),
+  innodb_force_recovery: v.optional(count),
+  questions: count,
+  slow_queries: count,
+  handler_write: count,
+  handler_update: count,
+  handler_delete: count,
+  binlog_bytes_written: count,
   innodb_row_lock_current_waits: v.optional(count),
 }
 export const serverSchema = v.object(SERVER)
 export type Server = v.InferOutput<typeof serverSchema>
 
 export const replicationSchema = v.object({
-  ...SERVER, server_id: digits, gtid_binlog_pos: text, gtid_binlog_state: v.string(), gtid_current_pos: text,
-  log_bin: flag, log_slave_updates: flag, auto_increment_increment: count,
-  rpl_semi_sync_master_enabled: flag, rpl_semi_sync_master_timeout: count, rpl_semi_sync_master_status: flag, rpl_semi_sync_master_clients: count,
-  rpl_semi_sync_master_wait_no_slave: flag, rpl_semi_sync_master_wait_sessions: count, rpl_semi_sync_master_yes_tx: count,
+  ...SERVER,
+  server_id: digits,
+  gtid_binlog_pos: text,
+  gtid_binlog_state: v.string(),
+  gtid_current_pos: text,
+  log_bin: flag,
+  log_slave_updates: flag,
+  auto_increment_increment: count,
+  rpl_semi_sync_master_enabled: flag,
+  rpl_semi_sync_master_timeout: count,
+  rpl_semi_sync_master_status: flag,
+  rpl_semi_sync_master_clients: count,
+  rpl_semi_sync_master_wait_no_slave: flag,
+  rpl_semi_sync_master_wait_sessions: count,
+  rpl_semi_sync_master_yes_tx: count,
 })
 
 export const galeraSchema = v.object({
-  ...SERVER, wsrep_node_name: name, wsrep_cluster_address: text, wsrep_desync: flag, wsrep_provider_version: name, wsrep_ready: flag,
-  wsrep_cluster_status: name, wsrep_cluster_state_uuid: name, wsrep_cluster_conf_id: wide, wsrep_cluster_size: count, wsrep_local_index: wide,
-  wsrep_incoming_addresses: text, wsrep_cluster_weight: v.optional(count), wsrep_local_state_comment: name, wsrep_last_committed: wide,
-  wsrep_local_recv_queue: wide, wsrep_local_send_queue: count, wsrep_flow_control_paused_ns: wide, wsrep_flow_control_requested: v.optional(name),
-  wsrep_flow_control_active: v.optional(name), wsrep_cluster_name: name, wsrep_reject_queries: name, wsrep_desync_count: v.optional(count),
-  wsrep_evs_state: v.optional(name), wsrep_local_cert_failures: count, wsrep_local_bf_aborts: count,
+  ...SERVER,
+  wsrep_node_name: name,
+  wsrep_cluster_address: text,
+  wsrep_desync: flag,
+  wsrep_provider_version: name,
+  wsrep_ready: flag,
+  wsrep_cluster_status: name,
+  wsrep_cluster_state_uuid: name,
+  wsrep_cluster_conf_id: wide,
+  wsrep_cluster_size: count,
+  wsrep_local_index: wide,
+  wsrep_incoming_addresses: text,
+  wsrep_cluster_weight: v.optional(count),
+  wsrep_local_state_comment: name,
+  wsrep_last_committed: wide,
+  wsrep_local_recv_queue: wide,
+  wsrep_local_send_queue: count,
+  wsrep_flow_control_paused_ns: wide,
+  wsrep_flow_control_requested: v.optional(name),
+  wsrep_flow_control_active: v.optional(name),
+  wsrep_cluster_name: name,
+  wsrep_reject_queries: name,
+  wsrep_desync_count: v.optional(count),
+  wsrep_evs_state: v.optional(name),
+  wsrep_local_cert_failures: count,
+  wsrep_local_bf_aborts: count,
 })
 export type Galera = v.InferOutput<typeof galeraSchema>
 
 /** The columns that keep writes from a replica. Only whether they are set is kept. */
 export const FILTERS = [
-  'Replicate_Do_DB', 'Replicate_Ignore_DB', 'Replicate_Do_Table', 'Replicate_Ignore_Table', 'Replicate_Wild_Do_Table', 'Replicate_Wild_Ignore_Table',
-  'Replicate_Rewrite_DB', 'Replicate_Do_Domain_Ids', 'Replicate_Ignore_Domain_Ids', 'Replicate_Ignore_Server_Ids',
+  'Replicate_Do_DB',
+  'Replicate_Ignore_DB',
+  'Replicate_Do_Table',
+  'Replicate_Ignore_Table',
+  'Replicate_Wild_Do_Table',
+  'Replicate_Wild_Ignore_Table',
+  'Replicate_Rewrite_DB',
+  'Replicate_Do_Domain_Ids',
+  'Replicate_Ignore_Domain_Ids',
+  'Replicate_Ignore_Server_Ids',
 ] as const
 
-export const sourcesSchema = rows(v.object({
-  Connection_name: name, Master_Host: name, Master_Port: count, Master_Server_Id: digits, Using_Gtid: name, Gtid_IO_Pos: v.string(),
-  Slave_IO_Running: name, Slave_SQL_Running: name, Last_IO_Error: error, Last_SQL_Error: error, Seconds_Behind_Master: v.nullable(count), SQL_Delay: count,
-  Last_IO_Errno: count, Read_Master_Log_Pos: digits, Slave_received_heartbeats: digits, Slave_heartbeat_period: v.pipe(name, v.toNumber()),
-  ...v.entriesFromList(FILTERS, v.pipe(v.optional(v.string(), ''), v.transform((list) => list !== ''))),
-}))
+export const sourcesSchema = rows(
+  v.object({
+    Connection_name: name,
+    Master_Host: name,
+    Master_Port: count,
+    Master_Server_Id: digits,
+    Using_Gtid: name,
+    Gtid_IO_Pos: v.string(),
+    Slave_IO_Running: name,
+    Slave_SQL_Running: name,
+    Last_IO_Error: error,
+    Last_SQL_Error: error,
+    Seconds_Behind_Master: v.nullable(count),
+    SQL_Delay: count,
+    Last_IO_Errno: count,
+    Read_Master_Log_Pos: digits,
+    Slave_received_heartbeats: digits,
+    Slave_heartbeat_period: v.pipe(name, v.toNumber()),
+    ...v.entriesFromList(
+      FILTERS,
+      v.pipe(
+        v.optional(v.string(), ''),
+        v.transform((list) => list !== ''),
+      ),
+    ),
+  }),
+)
 export type Source = v.InferOutput<typeof sourcesSchema>[number]
 export const waitsSchema = rows(v.object({ state: name }))
 export const optionsSchema = v.strictTuple([v.object({ options: v.nullable(v.string()) })])
@@ -78,7 +166,9 @@ export interface Replication {
 
 export const NO_SPACE = 'Waiting for someone to free space'
 
-const NAMES = Object.keys({ ...replicationSchema.entries, ...galeraSchema.entries }).map((each) => `'${each}'`).join(', ')
+const NAMES = Object.keys({ ...replicationSchema.entries, ...galeraSchema.entries })
+  .map((each) => `'${each}'`)
+  .join(', ')
 
 /** None of these reads a table, so a member of Galera answers them outside the primary component, too. */
 export const QUESTIONS = {
@@ -94,8 +184,9 @@ export const QUESTIONS = {
 } as const
 
 /**
- * Fails with a lock timeout while a global read lock or a backup stage blocks commits: XA ROLLBACK takes the same lock as a commit. The transaction
- * is empty and never prepared, so it needs no right and leaves nothing in the data or the logs.
+ * Fails with a lock timeout while a global read lock or a backup stage blocks commits: XA ROLLBACK takes the same lock
+ * as a commit. The transaction is empty and never prepared, so it needs no right and leaves nothing in the data or the
+ * logs.
  */
 export const commitLockProbe = (xid: string): string => `BEGIN NOT ATOMIC
   DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN XA COMMIT '${xid}' ONE PHASE; RESIGNAL; END;
@@ -107,9 +198,12 @@ const USUAL_PORT = 3306
 /** Servers that share a host differ by their ports. */
 export const nameAt = (host: string, port: number): string => (port === USUAL_PORT ? host : endpointAt(host, port))
 
-/** Where a member is asked that the server at `teller` names. Its loopback is its own host. Null if this is no address. */
+/**
+ * Where a member is asked that the server at `teller` names. Its loopback is its own host. Null if this is no address.
+ */
 export function endpointNamed(host: string, port: number, teller: string): string | null {
-  const isBeside = ['localhost', '127.0.0.1', '::1'].includes(host) && (teller === '127.0.0.1' || !teller.startsWith('127.'))
+  const isBeside =
+    ['localhost', '127.0.0.1', '::1'].includes(host) && (teller === '127.0.0.1' || !teller.startsWith('127.'))
   const endpoint = endpointAt(isBeside ? teller : host, port)
   return port > 0 && port < 2 ** 16 && v.is(endpointSchema, endpoint) ? endpoint : null
 }

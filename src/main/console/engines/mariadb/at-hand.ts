@@ -1,12 +1,26 @@
 import type { AtHand } from '../at-hand'
 
 export const AT_HAND: AtHand = {
-  traces: { programs: ['mariadbd', 'mysqld'], files: ['/etc/mysql/mariadb.conf.d/*server.cnf', '/etc/my.cnf.d/*server.cnf', '/etc/my.cnf'], port: /(?:^\s*|--)port\s*=\s*(\d+)/ },
+  traces: {
+    programs: ['mariadbd', 'mysqld'],
+    files: ['/etc/mysql/mariadb.conf.d/*server.cnf', '/etc/my.cnf.d/*server.cnf', '/etc/my.cnf'],
+    port: /(?:^\s*|--)port\s*=\s*(\d+)/,
+  },
   tool: {
     programs: ['mariadb', 'mysql'],
     flags: {
-      '-h': 'host', '--host': 'host', '-P': 'port', '--port': 'port', '-u': 'user', '--user': 'user', '--ssl-mode': 'sslMode', '--ssl-ca': 'ca', '--ssl-cert': 'certificate', '--ssl-key': 'key',
-      '-e': 'unused', '--execute': 'unused',
+      '-h': 'host',
+      '--host': 'host',
+      '-P': 'port',
+      '--port': 'port',
+      '-u': 'user',
+      '--user': 'user',
+      '--ssl-mode': 'sslMode',
+      '--ssl-ca': 'ca',
+      '--ssl-cert': 'certificate',
+      '--ssl-key': 'key',
+      '-e': 'unused',
+      '--execute': 'unused',
     },
     joinedFlags: { '-p': 'password', '--password': 'password' },
     switches: { '--ssl': 'tls', '--ssl-verify-server-cert': 'tls' },

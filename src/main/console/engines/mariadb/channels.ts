@@ -11,11 +11,15 @@ export const replicates = (source: Source): boolean => receives(source) && sourc
 export const addressOf = ({ Master_Host, Master_Port }: Source, { endpoint }: Round): string | null =>
   endpointNamed(Master_Host, Master_Port, splitEndpoint(endpoint).host)
 
-/** Master_Server_Id stays that of the last server that was reached, also after CHANGE MASTER. So it counts only while the channel receives. */
+/**
+ * Master_Server_Id stays that of the last server that was reached, also after CHANGE MASTER. So it counts only while
+ * the channel receives.
+ */
 export const sourceIdOf = (source: Source, round: Round): string | undefined =>
-  (receives(source) ? source.Master_Server_Id : memberAt(round.known, addressOf(source, round) ?? '')?.id)
+  receives(source) ? source.Master_Server_Id : memberAt(round.known, addressOf(source, round) ?? '')?.id
 
-const lateMsOf = ({ Seconds_Behind_Master: seconds, SQL_Delay }: Source): number | null => (seconds === null ? null : 1_000 * Math.max(0, seconds - SQL_Delay))
+const lateMsOf = ({ Seconds_Behind_Master: seconds, SQL_Delay }: Source): number | null =>
+  seconds === null ? null : 1_000 * Math.max(0, seconds - SQL_Delay)
 
 export function lagMetric(sources: readonly Source[]): Metrics {
   const late = sources.flatMap((source) => lateMsOf(source) ?? [])
@@ -23,16 +27,41 @@ export function lagMetric(sources: readonly Source[]): Metrics {
 }
 
 export function channelReadings(source: Source, name: string, round: Round): Reading[] {
-  const { Connection_name: channel, Slave_IO_Running: io, Slave_SQL_Running: sql, Last_IO_Error: ioError, Last_SQL_Error: sqlError } = source
+  const {
+    Connection_name: channel,
+    Slave_IO_Running: io,
+    Slave_SQL_Running: sql,
+    Last_IO_Error: ioError,
+    Last_SQL_Error: sqlError,
+  } = source
   const subject = channel === '' ? name : `${name} (${channel})`
   const stop = channel === '' ? 'STOP SLAVE' : `STOP SLAVE '${channel}'`
   const [lateMs, sourceId] = [lateMsOf(source) ?? 0, sourceIdOf(source, round)]
   const readings: (Reading | false)[] = [
-    io === 'No' && sql === 'No' && ioError === '' && sqlError === '' && { rule: 'mariadb.replication-stopped', subject },
-    io === 'No' && (sql !== 'No' || ioError !== '') && { rule: 'mariadb.io-stopped', subject, detail: ioError || `${stop} IO_THREAD` },
-    sql === 'No' && (io !== 'No' || sqlError !== '') && { rule: 'mariadb.sql-stopped', subject, detail: sqlError || `${stop} SQL_THREAD` },
+    io === 'No' &&
+      sql === 'No' &&
+      ioError === '' &&
+      sqlError === '' && { rule: 'mariadb.replication-stopped', subject },
+    io === 'No' &&
+      (sql !== 'No' || ioError !== '') && {
+        rule: 'mariadb.io-stopped',
+        subject,
+        detail: ioError || `${stop} IO_THREAD`,
+      },
+    sql === 'No' &&
+      (io !== 'No' || sqlError !== '') && {
+        rule: 'mariadb.sql-stopped',
+        subject,
+        detail: sqlError || `${stop} SQL_THREAD`,
+      },
     // It is about the source, so that a source that is down stays one issue.
-    io === 'Connecting' && ioError !== '' && { rule: 'mariadb.source-unreachable', subject, detail: ioError, ...(sourceId !== undefined && { about: sourceId }) },
+    io === 'Connecting' &&
+      ioError !== '' && {
+        rule: 'mariadb.source-unreachable',
+        subject,
+        detail: ioError,
+        ...(sourceId !== undefined && { about: sourceId }),
+      },
     lateMs > 0 && { rule: 'mariadb.time-lag', subject, value: lateMs },
   ]
   return readings.filter((each) => each !== false)

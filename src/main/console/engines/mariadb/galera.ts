@@ -21,103 +21,198 @@ const hostAndPort = (address: string): readonly [host: string, port: number] => 
 }
 
 /** One for each member of its component: an address, `AUTO` where none was configured, or nothing for an arbitrator. */
-const announcedBy = ({ wsrep_incoming_addresses: listed, wsrep_cluster_size: size }: Galera): string[] => (size === 0 ? [] : listed.split(',', MEMBERS_MAX))
+const announcedBy = ({ wsrep_incoming_addresses: listed, wsrep_cluster_size: size }: Galera): string[] =>
+  size === 0 ? [] : listed.split(',', MEMBERS_MAX)
 
-/** Galera's own ids change with every start. So a member's id is the address that it announces, or else its name and port. */
-function membersOf(galera: Galera, { endpoint, known }: Round): { readonly own: KnownMember; readonly others: readonly KnownMember[] } {
+/**
+ * Galera's own ids change with every start. So a member's id is the address that it announces, or else its name and
+ * port.
+ */
+function membersOf(
+  galera: Galera,
+  { endpoint, known }: Round,
+): { readonly own: KnownMember; readonly others: readonly KnownMember[] } {
   const announced = announcedBy(galera)
   const members = announced.map((each): KnownMember | undefined => {
     const address = endpointNamed(...hostAndPort(each), splitEndpoint(endpoint).host)
-    return address === null || announced.indexOf(each) !== announced.lastIndexOf(each) ? undefined : { id: endpointId(each), name: each, addresses: [address], voter: true }
+    return address === null || announced.indexOf(each) !== announced.lastIndexOf(each)
+      ? undefined
+      : { id: endpointId(each), name: each, addresses: [address], voter: true }
   })
   const listed = members[Number(galera.wsrep_local_index)]
   const { wsrep_node_name: name, hostname, port } = galera
-  const id = listed?.id ?? (announced.length === 0 ? memberAt(known, endpoint)?.id : undefined) ?? endpointId(`${name}:${port}`)
+  const id =
+    listed?.id ?? (announced.length === 0 ? memberAt(known, endpoint)?.id : undefined) ?? endpointId(`${name}:${port}`)
   return {
     own: { id, name: name === hostname ? nameAt(name, port) : name, addresses: listed?.addresses ?? [], voter: true },
     others: members.filter((each) => each !== undefined).filter((each) => each !== listed),
   }
 }
 
-/** The hosts that the member joins by, and those that announce no port, may take clients at the same port as this member. */
+/**
+ * The hosts that the member joins by, and those that announce no port, may take clients at the same port as this
+ * member.
+ */
 function hintsOf(galera: Galera, { endpoint }: Round): string[] {
   const seeds = /^gcomm:\/\/([^?]*)/.exec(galera.wsrep_cluster_address)?.[1]?.split(',', MEMBERS_MAX) ?? []
-  const hosts = [...seeds, ...announcedBy(galera).filter((each) => each.endsWith(':0'))].map((each) => hostAndPort(each)[0])
+  const hosts = [...seeds, ...announcedBy(galera).filter((each) => each.endsWith(':0'))].map(
+    (each) => hostAndPort(each)[0],
+  )
   return [...new Set(hosts)].flatMap((host) => endpointNamed(host, galera.port, splitEndpoint(endpoint).host) ?? [])
 }
 
 function groupOf(galera: Galera, ownId: string): GroupObservation {
-  const { wsrep_cluster_conf_id: number, wsrep_last_committed: value, wsrep_local_recv_queue: entries, wsrep_local_state_comment: state } = galera
+  const {
+    wsrep_cluster_conf_id: number,
+    wsrep_last_committed: value,
+    wsrep_local_recv_queue: entries,
+    wsrep_local_state_comment: state,
+  } = galera
   const isInView = galera.wsrep_cluster_status === 'Primary' && number >= 0n && number !== NO_VIEW
-  const committed = value < 0n || value === NO_VIEW ? NOT_REPORTED : { unit: 'entries', lineage: galera.wsrep_cluster_state_uuid, value } as const
+  const committed =
+    value < 0n || value === NO_VIEW
+      ? NOT_REPORTED
+      : ({ unit: 'entries', lineage: galera.wsrep_cluster_state_uuid, value } as const)
   const flow = galera.wsrep_flow_control_requested === 'true' ? `${state}, flow control` : state
   return {
-    groupId: 'main', rule: 'last-view', role: !isInView ? 'observer' : galera.wsrep_ready ? 'primary' : 'learner', leaderId: null, members: NOT_REPORTED,
-    fence: isInView ? { kind: 'view', value: number } : NOT_REPORTED, log: logWith({ committed, applied: committed }),
-    peers: isInView ? [{ id: ownId, stage: 'applied', position: committed, lag: lagWith({ basis: 'server-computed', entries }), flow }] : [],
-    ...(isInView && { view: { size: galera.wsrep_cluster_size, arbiters: announcedBy(galera).filter((each) => each === '' || each === 'garb').length } }),
+    groupId: 'main',
+    rule: 'last-view',
+    role: !isInView ? 'observer' : galera.wsrep_ready ? 'primary' : 'learner',
+    leaderId: null,
+    members: NOT_REPORTED,
+    fence: isInView ? { kind: 'view', value: number } : NOT_REPORTED,
+    log: logWith({ committed, applied: committed }),
+    peers: isInView
+      ? [
+          {
+            id: ownId,
+            stage: 'applied',
+            position: committed,
+            lag: lagWith({ basis: 'server-computed', entries }),
+            flow,
+          },
+        ]
+      : [],
+    ...(isInView && {
+      view: {
+        size: galera.wsrep_cluster_size,
+        arbiters: announcedBy(galera).filter((each) => each === '' || each === 'garb').length,
+      },
+    }),
   }
 }
 
 /** Why the node would not take the writes of another one that fails. It still votes. */
 function ineligibilityOf(galera: Galera): Omit<Ineligibility, 'memberId'> | null {
-  if (galera.wsrep_reject_queries !== 'NONE') return { reason: 'paused', setting: `wsrep_reject_queries=${galera.wsrep_reject_queries}` }
+  if (galera.wsrep_reject_queries !== 'NONE')
+    return { reason: 'paused', setting: `wsrep_reject_queries=${galera.wsrep_reject_queries}` }
   const variable = (['read_only', 'transaction_read_only', 'tx_read_only'] as const).find((each) => galera[each])
   const setting = variable === undefined ? innodbReadOnlyBy(galera) : `${variable}=ON`
   if (setting !== null) return { reason: 'configuration', setting }
   return galera.wsrep_ready ? null : { reason: 'syncing', setting: 'wsrep_ready=OFF' }
 }
 
-/** Galera drops a node from the view after `evs.suspect_timeout` of silence. Nodes that announce no address can only be counted. */
-function peerStatusOf({ view }: GroupObservation, galera: Galera, listed: readonly KnownMember[], known: readonly KnownMember[]): Record<string, 'up' | 'down'> {
+/**
+ * Galera drops a node from the view after `evs.suspect_timeout` of silence. Nodes that announce no address can only be
+ * counted.
+ */
+function peerStatusOf(
+  { view }: GroupObservation,
+  galera: Galera,
+  listed: readonly KnownMember[],
+  known: readonly KnownMember[],
+): Record<string, 'up' | 'down'> {
   if (view === undefined) return {}
   const nodes = view.size - view.arbiters
   const isSettled = (galera.wsrep_evs_state ?? 'OPERATIONAL') === 'OPERATIONAL'
-  return Object.fromEntries(known.filter(({ id }) => id !== listed[0]?.id).flatMap(({ id }): [string, 'up' | 'down'][] => {
-    const isListed = listed.some((each) => each.id === id)
-    if (listed.length === nodes && !isListed) return [[id, 'down']]
-    return isSettled && (isListed || known.length === nodes) ? [[id, 'up']] : []
-  }))
+  return Object.fromEntries(
+    known
+      .filter(({ id }) => id !== listed[0]?.id)
+      .flatMap(({ id }): [string, 'up' | 'down'][] => {
+        const isListed = listed.some((each) => each.id === id)
+        if (listed.length === nodes && !isListed) return [[id, 'down']]
+        return isSettled && (isListed || known.length === nodes) ? [[id, 'up']] : []
+      }),
+  )
 }
 
 /** `sources`: the channels by which the node replicates from outside the cluster. `weight` is its `pc.weight`. */
-export function galeraAnswer(galera: Galera, { sources, weight }: { readonly sources: readonly Source[]; readonly weight: number }, round: Round): Answer {
+export function galeraAnswer(
+  galera: Galera,
+  { sources, weight }: { readonly sources: readonly Source[]; readonly weight: number },
+  round: Round,
+): Answer {
   const { own, others } = membersOf(galera, round)
   const group = groupOf(galera, own.id)
   const { view } = group
   const { wsrep_local_state_comment: state, wsrep_cluster_weight: total, wsrep_cluster_state_uuid: uuid } = galera
-  const unfound = view === undefined ? 0 : view.size - view.arbiters - new Set([...round.known, own, ...others].map(({ id }) => id)).size
+  const unfound =
+    view === undefined
+      ? 0
+      : view.size - view.arbiters - new Set([...round.known, own, ...others].map(({ id }) => id)).size
   const isDonor = state.startsWith('Donor')
-  // A state transfer and a global lock desync the node as `wsrep_desync` does, and look alike. The lock blocks its writes; a transfer may.
+  // A state transfer and a global lock desync the node as `wsrep_desync` does, and look alike. The lock blocks its
+  // writes; a transfer may.
   const mayBeLocked = isDonor && (galera.wsrep_desync_count ?? 1) > Number(galera.wsrep_desync)
   const pausedShare = round.rates['mariadb.flow-control'] ?? 0
   const writes = writeEvidenceOf(galera, round.isStalled ? { ...round, waitState: null } : round, galeraRefusal(galera))
   const isWeighted = total !== undefined && (weight !== 1 || total !== view?.size)
   const ineligibility = ineligibilityOf(galera)
-  const readings: (Reading | false)[] = view === undefined ? [{ rule: 'mariadb.non-primary', detail: galera.wsrep_cluster_status }] : [
-    ...writes.readings,
-    (isDonor ? mayBeLocked || !galera.wsrep_desync : state !== 'Synced' && galera.wsrep_ready) && { rule: isDonor ? 'mariadb.donor' : 'mariadb.not-synced', detail: state },
-    isDonor && galera.wsrep_local_recv_queue > 0n && { rule: 'mariadb.donor-behind', value: Number(galera.wsrep_local_recv_queue) },
-    round.isStalled ? { rule: 'mariadb.flow-control-stall', about: null } : pausedShare > 0 && { rule: 'mariadb.flow-control', value: pausedShare, about: null },
-    isWeighted && { rule: 'mariadb.weights', about: null },
-    unfound > 0 && { rule: 'mariadb.unfound-members', value: unfound, about: null },
-    galera.slaves_connected > 0 && { rule: 'mariadb.asynchronous-replicas', value: galera.slaves_connected },
-    ...sources.flatMap((source) => channelReadings(source, own.name, round)),
-  ]
+  const readings: (Reading | false)[] =
+    view === undefined
+      ? [{ rule: 'mariadb.non-primary', detail: galera.wsrep_cluster_status }]
+      : [
+          ...writes.readings,
+          (isDonor ? mayBeLocked || !galera.wsrep_desync : state !== 'Synced' && galera.wsrep_ready) && {
+            rule: isDonor ? 'mariadb.donor' : 'mariadb.not-synced',
+            detail: state,
+          },
+          isDonor &&
+            galera.wsrep_local_recv_queue > 0n && {
+              rule: 'mariadb.donor-behind',
+              value: Number(galera.wsrep_local_recv_queue),
+            },
+          round.isStalled
+            ? { rule: 'mariadb.flow-control-stall', about: null }
+            : pausedShare > 0 && { rule: 'mariadb.flow-control', value: pausedShare, about: null },
+          isWeighted && { rule: 'mariadb.weights', about: null },
+          unfound > 0 && { rule: 'mariadb.unfound-members', value: unfound, about: null },
+          galera.slaves_connected > 0 && { rule: 'mariadb.asynchronous-replicas', value: galera.slaves_connected },
+          ...sources.flatMap((source) => channelReadings(source, own.name, round)),
+        ]
   const version = versionOf(galera.version)
   return {
-    label: `MariaDB ${version} with Galera`, ...(galera.wsrep_cluster_name !== DEFAULT_CLUSTER_NAME && { clusterName: galera.wsrep_cluster_name }),
-    clusterId: /^[0-]*$/.test(uuid) ? null : uuid, memberId: own.id, members: [own, ...others], hints: unfound > 0 || view === undefined ? hintsOf(galera, round) : [],
+    label: `MariaDB ${version} with Galera`,
+    ...(galera.wsrep_cluster_name !== DEFAULT_CLUSTER_NAME && { clusterName: galera.wsrep_cluster_name }),
+    clusterId: /^[0-]*$/.test(uuid) ? null : uuid,
+    memberId: own.id,
+    members: [own, ...others],
+    hints: unfound > 0 || view === undefined ? hintsOf(galera, round) : [],
     said: saidOf(galera, round, {
-      groups: [view === undefined ? group : {
-        ...group, ...(mayBeLocked && writes.readings.length === 0 && { writesInDoubt: 'mariadb.donor' }), ...writes.group,
-        ...(isWeighted && { view: { ...view, weight: { own: weight, total } } }),
-        ...(ineligibility && { ineligible: [{ memberId: own.id, ...ineligibility }] }),
-      }],
-      version, clientAddress: own.addresses[0] ?? round.endpoint, peerStatus: peerStatusOf(group, galera, [own, ...others], round.known),
-      readings: readings.filter((each) => each !== false), vitals: { 'proposals-pending': galera.wsrep_local_send_queue },
+      groups: [
+        view === undefined
+          ? group
+          : {
+              ...group,
+              ...(mayBeLocked && writes.readings.length === 0 && { writesInDoubt: 'mariadb.donor' }),
+              ...writes.group,
+              ...(isWeighted && { view: { ...view, weight: { own: weight, total } } }),
+              ...(ineligibility && { ineligible: [{ memberId: own.id, ...ineligibility }] }),
+            },
+      ],
+      version,
+      clientAddress: own.addresses[0] ?? round.endpoint,
+      peerStatus: peerStatusOf(group, galera, [own, ...others], round.known),
+      readings: readings.filter((each) => each !== false),
+      vitals: { 'proposals-pending': galera.wsrep_local_send_queue },
       metrics: { ...lagMetric(sources), 'mariadb.receive-queue': Number(galera.wsrep_local_recv_queue) },
-      extras: { wsrep_provider_version: galera.wsrep_provider_version, wsrep_cluster_status: galera.wsrep_cluster_status, wsrep_cluster_size: galera.wsrep_cluster_size, wsrep_local_state_comment: state, wsrep_ready: galera.wsrep_ready },
+      extras: {
+        wsrep_provider_version: galera.wsrep_provider_version,
+        wsrep_cluster_status: galera.wsrep_cluster_status,
+        wsrep_cluster_size: galera.wsrep_cluster_size,
+        wsrep_local_state_comment: state,
+        wsrep_ready: galera.wsrep_ready,
+      },
     }),
   }
 }

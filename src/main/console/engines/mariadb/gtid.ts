@@ -1,4 +1,6 @@
-/** Positions by GTID: for each domain, which server wrote last and how far the sequence has come, as in `0-1-8,7-2-41`. */
+/**
+ * Positions by GTID: for each domain, which server wrote last and how far the sequence has come, as in `0-1-8,7-2-41`.
+ */
 import { isUnknown, knownOr, type Fence, type Measured, type Position } from '../../../../core/observation'
 import { NOT_REPORTED } from '../said'
 
@@ -19,7 +21,9 @@ export function gtidsOf(text: string): Gtids {
   const written = text === '' ? [] : text.split(',', DOMAINS_MAX + 1)
   const gtids = written.flatMap((each) => {
     const [, domain, writer, sequence] = /^(\d{1,10})-(\d{1,10})-(\d{1,20})$/.exec(each.trim()) ?? []
-    return domain === undefined || writer === undefined || sequence === undefined ? [] : [{ domain, writer, sequence: BigInt(sequence) }]
+    return domain === undefined || writer === undefined || sequence === undefined
+      ? []
+      : [{ domain, writer, sequence: BigInt(sequence) }]
   })
   return gtids.length < written.length || gtids.length > DOMAINS_MAX ? NOT_REPORTED : gtids.sort(byDomain)
 }
@@ -29,17 +33,29 @@ export const listOf = (text: string): readonly Gtid[] => knownOr(gtidsOf(text), 
 
 /** For each domain, the GTID with the highest sequence number. */
 export const furthestOf = (gtids: readonly Gtid[]): Gtid[] =>
-  [...new Map(gtids.toSorted((one, other) => Number(one.sequence - other.sequence)).map((each) => [each.domain, each])).values()].sort(byDomain)
+  [
+    ...new Map(
+      gtids.toSorted((one, other) => Number(one.sequence - other.sequence)).map((each) => [each.domain, each]),
+    ).values(),
+  ].sort(byDomain)
 
 /** 0 if there is none in that domain. */
-export const sequenceIn = (gtids: readonly Gtid[], domain: string): bigint => gtids.find((each) => each.domain === domain)?.sequence ?? 0n
+export const sequenceIn = (gtids: readonly Gtid[], domain: string): bigint =>
+  gtids.find((each) => each.domain === domain)?.sequence ?? 0n
 
-export const countsOf = (gtids: readonly Gtid[]): Record<string, bigint> => Object.fromEntries(gtids.map(({ domain, sequence }) => [domain, sequence]))
-export const labelOf = (gtids: readonly Gtid[]): string => gtids.map(({ domain, writer, sequence }) => `${domain}-${writer}-${sequence}`).join(',')
+export const countsOf = (gtids: readonly Gtid[]): Record<string, bigint> =>
+  Object.fromEntries(gtids.map(({ domain, sequence }) => [domain, sequence]))
+export const labelOf = (gtids: readonly Gtid[]): string =>
+  gtids.map(({ domain, writer, sequence }) => `${domain}-${writer}-${sequence}`).join(',')
 
 export function positionOf(gtids: Gtids): Measured<Position> {
   if (isUnknown(gtids)) return gtids
-  return { unit: 'entries', lineage: 'gtid', value: gtids.reduce((sum, { sequence }) => sum + sequence, 0n), ...(gtids.length > 0 && { streams: { counts: countsOf(gtids), label: labelOf(gtids) } }) }
+  return {
+    unit: 'entries',
+    lineage: 'gtid',
+    value: gtids.reduce((sum, { sequence }) => sum + sequence, 0n),
+    ...(gtids.length > 0 && { streams: { counts: countsOf(gtids), label: labelOf(gtids) } }),
+  }
 }
 
 const WRITERS_SHOWN_MAX = 4

@@ -1,6 +1,6 @@
 /**
- * What takes the answers of several servers: a ring, a relay that passes nothing on, GTIDs that the primary lacks. So the sessions of one cluster
- * share the last report of each server.
+ * What takes the answers of several servers: a ring, a relay that passes nothing on, GTIDs that the primary lacks. So
+ * the sessions of one cluster share the last report of each server.
  */
 import type { Ineligibility } from '../../../../core/observation'
 import type { KnownMember } from '../membership'
@@ -35,8 +35,8 @@ export function reportsFor(known: readonly KnownMember[], before: Reports): Repo
 }
 
 /**
- * The multi-source replica for which this server is a further source. A member's notes keep it, so that the sources are no split brain while the
- * replica is down.
+ * The multi-source replica for which this server is a further source. A member's notes keep it, so that the sources are
+ * no split brain while the replica is down.
  */
 export function multiSourceReplicaOf(id: string, known: readonly KnownMember[], reports: Reports): string | undefined {
   const noted = known.find((each) => each.id === id)?.notes?.['multiSourceReplica']
@@ -46,8 +46,15 @@ export function multiSourceReplicaOf(id: string, known: readonly KnownMember[], 
   })?.id
 }
 
-/** The ids of these servers, of their sources, and so on, the nearest first. It goes on only past servers for which `passes` holds. */
-export function upstreamOf(sourceIds: readonly string[], reports: Reports, passes: (report: Report) => boolean = () => true): string[] {
+/**
+ * The ids of these servers, of their sources, and so on, the nearest first. It goes on only past servers for which
+ * `passes` holds.
+ */
+export function upstreamOf(
+  sourceIds: readonly string[],
+  reports: Reports,
+  passes: (report: Report) => boolean = () => true,
+): string[] {
   const found = new Set(sourceIds)
   for (const id of found) {
     const report = reports.get(id)

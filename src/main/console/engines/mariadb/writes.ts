@@ -17,7 +17,11 @@ export function innodbReadOnlyBy({ innodb_force_recovery: level = 0, innodb_read
   return innodb_read_only === true ? 'innodb_read_only=ON' : null
 }
 
-export function galeraRefusal({ wsrep_ready, wsrep_reject_queries: rejects, wsrep_local_state_comment: state }: Galera): Reading | null {
+export function galeraRefusal({
+  wsrep_ready,
+  wsrep_reject_queries: rejects,
+  wsrep_local_state_comment: state,
+}: Galera): Reading | null {
   if (rejects !== 'NONE') return { rule: 'mariadb.rejects-queries', detail: rejects }
   return wsrep_ready ? null : { rule: 'mariadb.not-ready', detail: state }
 }
@@ -37,7 +41,10 @@ function doubtOf(server: Server, { waitState }: Round): Reading | null {
   return server.threads_connected >= server.max_connections ? { rule: 'mariadb.no-connections' } : null
 }
 
-/** Only the first reason is reported: connections run out and statements wait because of it. `ofMode` is a refusal by replication or by Galera. */
+/**
+ * Only the first reason is reported: connections run out and statements wait because of it. `ofMode` is a refusal by
+ * replication or by Galera.
+ */
 export function writeEvidenceOf(server: Server, round: Round, ofMode: Reading | null): WriteEvidence {
   const refusal = refusalOf(server, round) ?? ofMode
   if (refusal !== null) return { group: { writesRefused: refusal.rule }, readings: [refusal] }

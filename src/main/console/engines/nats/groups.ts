@@ -1,6 +1,13 @@
 /** The groups of one server, from its JSZ. Every server lists the replicas, but only a leader knows how they are. */
 import { createHash } from 'node:crypto'
-import type { GroupKind, GroupObservation, Ineligibility, NodeObservation, PeerObservation, Reading } from '../../../../core/observation'
+import type {
+  GroupKind,
+  GroupObservation,
+  Ineligibility,
+  NodeObservation,
+  PeerObservation,
+  Reading,
+} from '../../../../core/observation'
 import type { GroupDraft, KeptGroups } from '../kept-groups'
 import { MEMBERS_MAX } from '../limits'
 import { idOfName, type KnownMember } from '../membership'
@@ -20,7 +27,10 @@ const NAMELESS = /^Server name unknown/
 const BASE_62 = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
 
 /** Raft knows a server by this hash of its name, also while nobody knows the name. */
-const peerOf = (name: string): string => Array.from(createHash('sha256').update(name).digest().subarray(0, 8), (byte) => BASE_62[byte % BASE_62.length]).join('')
+const peerOf = (name: string): string =>
+  Array.from(createHash('sha256').update(name).digest().subarray(0, 8), (byte) => BASE_62[byte % BASE_62.length]).join(
+    '',
+  )
 
 export interface Server {
   readonly self: string
@@ -46,18 +56,33 @@ interface Told extends Cluster {
 function toldIn(jsz: Jsz, self: string): Told[] {
   const { meta_cluster: meta, account_details: accounts } = jsz
   const alone = { leader: self, replicas: [] }
-  const streams = accounts.flatMap((account) => account.stream_detail.map((stream) => (
-    { account, stream, groupId: account.name === GLOBAL_ACCOUNT && stream.name !== META ? stream.name : `${account.name}/${stream.name}` })))
+  const streams = accounts.flatMap((account) =>
+    account.stream_detail.map((stream) => ({
+      account,
+      stream,
+      groupId: account.name === GLOBAL_ACCOUNT && stream.name !== META ? stream.name : `${account.name}/${stream.name}`,
+    })),
+  )
   return [
     { ...(meta ?? alone), groupId: META, kind: 'meta', size: meta?.cluster_size ?? 1 },
     ...streams.map(({ account, stream, groupId }): Told => ({
-      ...(stream.cluster ?? alone), groupId, kind: 'stream', lastSequence: stream.state.last_seq, account: account.name,
-      refusal: refusalOf(jsz, account, stream), fullStore: isFull(jsz, storeOf(stream)) ? storeOf(stream) : undefined,
+      ...(stream.cluster ?? alone),
+      groupId,
+      kind: 'stream',
+      lastSequence: stream.state.last_seq,
+      account: account.name,
+      refusal: refusalOf(jsz, account, stream),
+      fullStore: isFull(jsz, storeOf(stream)) ? storeOf(stream) : undefined,
       isReadOnly: stream.config?.sealed === true || Boolean(stream.config?.mirror),
     })),
     // Nothing is lost with an ephemeral consumer on one server: its client makes a new one.
-    ...streams.flatMap(({ stream, groupId }) => stream.consumer_detail.flatMap(({ name, cluster, config }): Told[] => (
-      config && !config.durable_name && !cluster?.replicas.length ? [] : [{ ...(cluster ?? alone), groupId: `${groupId} > ${name}`, kind: 'consumer' }]))),
+    ...streams.flatMap(({ stream, groupId }) =>
+      stream.consumer_detail.flatMap(({ name, cluster, config }): Told[] =>
+        config && !config.durable_name && !cluster?.replicas.length
+          ? []
+          : [{ ...(cluster ?? alone), groupId: `${groupId} > ${name}`, kind: 'consumer' }],
+      ),
+    ),
   ]
 }
 
@@ -71,7 +96,11 @@ function flowOf(replica: Replica): string {
 
 /** The lag counts operations of Raft, each of which may hold many messages. */
 const peerIn = (replica: Replica): PeerObservation => ({
-  id: idOfName(replica.name), name: replica.name, stage: 'written', position: NOT_REPORTED, flow: flowOf(replica),
+  id: idOfName(replica.name),
+  name: replica.name,
+  stage: 'written',
+  position: NOT_REPORTED,
+  flow: flowOf(replica),
   lag: lagWith({ basis: 'leader-progress', ...(replica.active > 0n && { entries: replica.lag }) }),
 })
 
@@ -86,12 +115,20 @@ function metaNames({ leader, size = 0 }: Told, self: string, known: readonly Kno
 function ineligibleIn({ leader, replicas, fullStore }: Told, { self, isLameDuck }: Server): Ineligibility[] {
   if (leader !== self) {
     if (isLameDuck) return [{ memberId: idOfName(self), reason: 'unhealthy', setting: 'lame duck mode' }]
-    return fullStore === undefined ? [] : [{ memberId: idOfName(self), reason: 'unhealthy', setting: SETTING_OF[fullStore] }]
+    return fullStore === undefined
+      ? []
+      : [{ memberId: idOfName(self), reason: 'unhealthy', setting: SETTING_OF[fullStore] }]
   }
   return replicas.flatMap((replica): Ineligibility[] => {
     const [memberId, flow] = [idOfName(replica.name), flowOf(replica)]
     if (replica.name === self || flow === 'current' || (flow === 'behind' && replica.lag < CATCHING_UP_FROM)) return []
-    return [{ memberId, reason: flow === 'behind' ? 'syncing' : 'disconnected', setting: flow === 'offline' ? 'offline' : 'not current' }]
+    return [
+      {
+        memberId,
+        reason: flow === 'behind' ? 'syncing' : 'disconnected',
+        setting: flow === 'offline' ? 'offline' : 'not current',
+      },
+    ]
   })
 }
 
@@ -107,12 +144,30 @@ function draftOf(told: Told, server: Server, kept: KeptGroups): GroupDraft {
   const refusal = isLeader || (leader === '' && told.fullStore !== undefined) ? told.refusal : undefined
   const ineligible = ineligibleIn(told, server)
   return {
-    groupId, key: JSON.stringify([leader, names, size, refusal, ineligible, String(lastSequence), peers.map((each) => [flowOf(each), String(each.lag), each.active > 0n])]),
+    groupId,
+    key: JSON.stringify([
+      leader,
+      names,
+      size,
+      refusal,
+      ineligible,
+      String(lastSequence),
+      peers.map((each) => [flowOf(each), String(each.lag), each.active > 0n]),
+    ]),
     make: () => ({
-      groupId, kind, role: isLeader ? 'leader' : leader === '' ? NOT_REPORTED : 'follower', leaderId: leader === '' ? null : idOfName(leader), fence: NOT_REPORTED,
-      members: names === null ? NOT_REPORTED : kept.voters(names, idOfName), ...(leader === '' && { needed: Math.floor(size / 2) + 1 }), peers: peers.map(peerIn),
-      ...refusal, ...kept.ineligible(ineligible),
-      log: logWith(lastSequence === undefined ? {} : { applied: { unit: 'entries', lineage: groupId, value: lastSequence } }),
+      groupId,
+      kind,
+      role: isLeader ? 'leader' : leader === '' ? NOT_REPORTED : 'follower',
+      leaderId: leader === '' ? null : idOfName(leader),
+      fence: NOT_REPORTED,
+      members: names === null ? NOT_REPORTED : kept.voters(names, idOfName),
+      ...(leader === '' && { needed: Math.floor(size / 2) + 1 }),
+      peers: peers.map(peerIn),
+      ...refusal,
+      ...kept.ineligible(ineligible),
+      log: logWith(
+        lastSequence === undefined ? {} : { applied: { unit: 'entries', lineage: groupId, value: lastSequence } },
+      ),
     }),
   }
 }
@@ -123,7 +178,13 @@ function peerStatusIn(all: readonly Told[], self: string): Streaming['peerStatus
   for (const { leader, replicas } of all) {
     for (const replica of replicas) {
       const isHeard = leader === self || leader === replica.name
-      if (!(isHeard || replica.offline === true) || replica.name === self || NAMELESS.test(replica.name) || status.get(replica.name) === 'up') continue
+      if (
+        !(isHeard || replica.offline === true) ||
+        replica.name === self ||
+        NAMELESS.test(replica.name) ||
+        status.get(replica.name) === 'up'
+      )
+        continue
       if (replica.offline === true || silentMsOf(replica) > SILENT_AFTER_MS) status.set(replica.name, 'down')
       else if (replica.active > 0n) status.set(replica.name, 'up')
     }
@@ -135,23 +196,44 @@ function peerStatusIn(all: readonly Told[], self: string): Streaming['peerStatus
 function limitReadings(jsz: Jsz, all: readonly Told[], self: string): Reading[] {
   const refusing = (rule: Reading['rule']): Told[] =>
     all.filter(({ leader, refusal }) => leader === self && (refusal?.writesRefused ?? refusal?.writesInDoubt) === rule)
-  const naming = (reading: Reading, names: readonly string[]): Reading[] => (names.length === 0 ? [] : [{ ...reading, detail: firstOf(names.toSorted()) }])
+  const naming = (reading: Reading, names: readonly string[]): Reading[] =>
+    names.length === 0 ? [] : [{ ...reading, detail: firstOf(names.toSorted()) }]
   return [
     ...STORES.flatMap((store): Reading[] => {
       const value = Math.round(100 * (shareOf(jsz, store) ?? 0)) / 100
-      return isFull(jsz, store) ? [{ rule: `nats.${store}-store-full` }] : value > 0 ? [{ rule: `nats.${store}-store`, value }] : []
+      return isFull(jsz, store)
+        ? [{ rule: `nats.${store}-store-full` }]
+        : value > 0
+          ? [{ rule: `nats.${store}-store`, value }]
+          : []
     }),
-    ...naming({ rule: 'nats.account-full', about: null }, [...new Set(refusing('nats.account-full').map(({ account = '' }) => account))]),
-    ...naming({ rule: 'nats.stream-full' }, refusing('nats.stream-full').map(({ groupId }) => groupId)),
-    ...naming({ rule: 'nats.read-only-streams', about: null }, all.flatMap(({ groupId, isReadOnly }) => (isReadOnly === true ? [groupId] : []))),
+    ...naming({ rule: 'nats.account-full', about: null }, [
+      ...new Set(refusing('nats.account-full').map(({ account = '' }) => account)),
+    ]),
+    ...naming(
+      { rule: 'nats.stream-full' },
+      refusing('nats.stream-full').map(({ groupId }) => groupId),
+    ),
+    ...naming(
+      { rule: 'nats.read-only-streams', about: null },
+      all.flatMap(({ groupId, isReadOnly }) => (isReadOnly === true ? [groupId] : [])),
+    ),
   ]
 }
 
 /** The groups that a server had when JetStream was switched off: it takes part in none, and no longer lists them. */
-export const withoutJetStream = (groups: readonly GroupObservation[]): GroupObservation[] => groups.map(({ groupId, kind = 'stream' }) => ({
-  groupId, kind, role: NOT_REPORTED, leaderId: NOT_REPORTED, fence: NOT_REPORTED, members: NOT_REPORTED, log: logWith({}), peers: [],
-  writesRefused: 'nats.jetstream-off',
-}))
+export const withoutJetStream = (groups: readonly GroupObservation[]): GroupObservation[] =>
+  groups.map(({ groupId, kind = 'stream' }) => ({
+    groupId,
+    kind,
+    role: NOT_REPORTED,
+    leaderId: NOT_REPORTED,
+    fence: NOT_REPORTED,
+    members: NOT_REPORTED,
+    log: logWith({}),
+    peers: [],
+    writesRefused: 'nats.jetstream-off',
+  }))
 
 export interface Streaming {
   readonly groups: readonly GroupObservation[]
@@ -181,11 +263,18 @@ export function streamingOf(jsz: Jsz, server: Server, kept: KeptGroups): Streami
   const unseen = (jsz.meta_cluster?.cluster_size ?? 1) - Math.max(1, known.length)
   // Only a server itself lists the streams that have no other replica.
   const neverAsked = known.filter(({ name, addresses }) => addresses.length === 0 && isAway.get(name) === true)
-  return { groups: kept.after(drafts), isAway, peerStatus: peerStatusIn(all, self), readings: [
-    ...[...silentMs].map(([name, value]): Reading => ({ rule: 'nats.replica-silent', about: idOfName(name), value })),
-    ...limitReadings(jsz, all, self),
-    ...(unseen > 0 ? [{ rule: 'nats.servers-unseen' as const, about: null, value: unseen }] : []),
-    ...neverAsked.map(({ name: subject }): Reading => ({ rule: 'nats.streams-unseen', about: null, subject })),
-    ...(all.length > GROUPS_MAX ? [{ rule: 'nats.groups-cut' as const, value: all.length - GROUPS_MAX, detail: String(GROUPS_MAX) }] : []),
-  ] }
+  return {
+    groups: kept.after(drafts),
+    isAway,
+    peerStatus: peerStatusIn(all, self),
+    readings: [
+      ...[...silentMs].map(([name, value]): Reading => ({ rule: 'nats.replica-silent', about: idOfName(name), value })),
+      ...limitReadings(jsz, all, self),
+      ...(unseen > 0 ? [{ rule: 'nats.servers-unseen' as const, about: null, value: unseen }] : []),
+      ...neverAsked.map(({ name: subject }): Reading => ({ rule: 'nats.streams-unseen', about: null, subject })),
+      ...(all.length > GROUPS_MAX
+        ? [{ rule: 'nats.groups-cut' as const, value: all.length - GROUPS_MAX, detail: String(GROUPS_MAX) }]
+        : []),
+    ],
+  }
 }

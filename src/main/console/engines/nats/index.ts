@@ -31,18 +31,34 @@ const PEERS_FRESH_MS = 5_000
 const PATIENCE_MS = 20_000
 const SLOW_CONSUMERS_WITHIN_MS = 5 * 60_000
 
-/** The client ports that the servers announce. No server tells the monitoring ports of the others: these are guessed, unless a password would go there. */
-function hintsOf({ connect_urls: announced, port: clientPort }: Varz, { monitoringPort }: Source, line: Line, known: readonly KnownMember[]): string[] {
+/**
+ * The client ports that the servers announce. No server tells the monitoring ports of the others: these are guessed,
+ * unless a password would go there.
+ */
+function hintsOf(
+  { connect_urls: announced, port: clientPort }: Varz,
+  { monitoringPort }: Source,
+  line: Line,
+  known: readonly KnownMember[],
+): string[] {
   const unknowns = announced.filter((endpoint) => memberAt(known, endpoint) === undefined)
   if (monitoringPort === null || line.access.auth !== null) return unknowns
   return unknowns.flatMap((endpoint) => {
     const { host, port } = splitEndpoint(endpoint)
-    return [...new Set([endpoint, endpointAt(host, monitoringPort), endpointAt(host, monitoringPort + port - clientPort)])]
+    return [
+      ...new Set([endpoint, endpointAt(host, monitoringPort), endpointAt(host, monitoringPort + port - clientPort)]),
+    ]
   })
 }
 
-const lacksJetStream = (endpoint: string) => trouble('wrong-engine', 'unknown', 'status', `${endpoint} runs NATS without JetStream.`,
-  'Give a server that has JetStream. If this one had it, its log tells why it was switched off.')
+const lacksJetStream = (endpoint: string) =>
+  trouble(
+    'wrong-engine',
+    'unknown',
+    'status',
+    `${endpoint} runs NATS without JetStream.`,
+    'Give a server that has JetStream. If this one had it, its log tells why it was switched off.',
+  )
 
 /** Outlives the sessions with one server. */
 interface Memory {
@@ -82,30 +98,60 @@ class ServerSession implements Session {
     if (isOff && !known.some(({ name }) => name === self)) throw new TroubleError(lacksJetStream(line.endpoint))
     // JetStream can hang, as on a dead disk, while VARZ is answered.
     const jsz = isOff || this.#jsz.hangs ? undefined : this.#jsz.within(FRESH_MS)?.value
-    const { groups = [], readings = [], isAway = new Map<string, boolean>(), peerStatus } = jsz === undefined ? {} : this.#streamingOf(jsz, { self, known, isLameDuck })
+    const {
+      groups = [],
+      readings = [],
+      isAway = new Map<string, boolean>(),
+      peerStatus,
+    } = jsz === undefined ? {} : this.#streamingOf(jsz, { self, known, isLameDuck })
     const found = new Set(known.flatMap(({ name, addresses }) => (addresses.length > 0 ? [name] : [])))
     const lacksOne = found.size <= varz.remotes || [...isAway.keys()].some((name) => !found.has(name))
     const leftMs = this.#jsz.isNew ? this.#startedAtMs + PATIENCE_MS - performance.now() : 0
     return {
       // The clusters that gateways join share one meta group.
-      clusterId: varz.gateway?.name === undefined ? (varz.cluster?.name ?? self) : 'supercluster', memberId: idOfName(self), hints: lacksOne ? hintsOf(varz, source, line, known) : [],
+      clusterId: varz.gateway?.name === undefined ? (varz.cluster?.name ?? self) : 'supercluster',
+      memberId: idOfName(self),
+      hints: lacksOne ? hintsOf(varz, source, line, known) : [],
       // A server that is away is announced no more. The others become members by answering.
-      members: [self, ...[...isAway].flatMap(([name, away]) => (away ? [name] : []))].slice(0, MEMBERS_MAX)
-        .map((name) => ({ id: idOfName(name), name, voter: true, addresses: name === self ? [...new Set([line.endpoint, endpointAt(line.host, varz.port)])] : [] })),
+      members: [self, ...[...isAway].flatMap(([name, away]) => (away ? [name] : []))]
+        .slice(0, MEMBERS_MAX)
+        .map((name) => ({
+          id: idOfName(name),
+          name,
+          voter: true,
+          addresses: name === self ? [...new Set([line.endpoint, endpointAt(line.host, varz.port)])] : [],
+        })),
       ...(varz.cluster?.name !== undefined && { clusterName: varz.cluster.name }),
       ...(leftMs > 0 && this.#jsz.reading !== null && { moreToTell: orAfter(this.#jsz.reading, leftMs, undefined) }),
       said: saidWith({
-        rttMs: asked.rttMs, version: varz.version, clientAddress: endpointAt(line.host, varz.port), metrics: this.#metricsOf(varz, jsz),
+        rttMs: asked.rttMs,
+        version: varz.version,
+        clientAddress: endpointAt(line.host, varz.port),
+        metrics: this.#metricsOf(varz, jsz),
         groups: isOff ? (this.#memory.stopped ??= withoutJetStream(this.#memory.groups)) : groups,
-        ...(peerStatus && this.#jsz.within(PEERS_FRESH_MS) && { peerStatus }), ...(isLameDuck && { isSwitchingOver: true }),
+        ...(peerStatus && this.#jsz.within(PEERS_FRESH_MS) && { peerStatus }),
+        ...(isLameDuck && { isSwitchingOver: true }),
         readings: [
-          ...readings, ...this.#slowConsumers(varz), ...(isLameDuck ? [{ rule: 'nats.lame-duck' as const }] : []),
-          ...(isOff ? [{ rule: 'nats.jetstream-off' as const }] : jsz === undefined && leftMs <= 0 ? [{ rule: 'nats.streams-unread' as const }] : []),
+          ...readings,
+          ...this.#slowConsumers(varz),
+          ...(isLameDuck ? [{ rule: 'nats.lame-duck' as const }] : []),
+          ...(isOff
+            ? [{ rule: 'nats.jetstream-off' as const }]
+            : jsz === undefined && leftMs <= 0
+              ? [{ rule: 'nats.streams-unread' as const }]
+              : []),
         ],
-        storage: { usedBytes: jsz?.storage ?? NOT_REPORTED, inUseBytes: NOT_REPORTED, quotaBytes: jsz !== undefined && jsz.config.max_storage > 0n ? jsz.config.max_storage : NOT_REPORTED },
+        storage: {
+          usedBytes: jsz?.storage ?? NOT_REPORTED,
+          inUseBytes: NOT_REPORTED,
+          quotaBytes: jsz !== undefined && jsz.config.max_storage > 0n ? jsz.config.max_storage : NOT_REPORTED,
+        },
         vitals: {
-          'memory-bytes': varz.mem, 'clock-offset-ms': clockOffsetMs(asked, Date.parse(varz.now)),
-          'certificate-ends-at': Number.isFinite(source.certificateEndsAtMs) ? source.certificateEndsAtMs : unknown('not-supported'),
+          'memory-bytes': varz.mem,
+          'clock-offset-ms': clockOffsetMs(asked, Date.parse(varz.now)),
+          'certificate-ends-at': Number.isFinite(source.certificateEndsAtMs)
+            ? source.certificateEndsAtMs
+            : unknown('not-supported'),
         },
       }),
     }
@@ -113,21 +159,34 @@ class ServerSession implements Session {
 
   #admitted(varz: Varz): Varz {
     const { endpoint } = this.#line
-    if (varz.version.localeCompare(OLDEST, 'en', { numeric: true }) < 0) throw new TroubleError(tooOld(endpoint, NATS, varz.version, OLDEST))
+    if (varz.version.localeCompare(OLDEST, 'en', { numeric: true }) < 0)
+      throw new TroubleError(tooOld(endpoint, NATS, varz.version, OLDEST))
     return varz
   }
 
   #metricsOf(varz: Varz, jsz: Jsz | undefined) {
-    const counters = { 'nats.messages-in': varz.in_msgs, 'nats.messages-out': varz.out_msgs, 'nats.bytes-in': varz.in_bytes, 'nats.api-errors': jsz?.api?.errors }
+    const counters = {
+      'nats.messages-in': varz.in_msgs,
+      'nats.messages-out': varz.out_msgs,
+      'nats.bytes-in': varz.in_bytes,
+      'nats.api-errors': jsz?.api?.errors,
+    }
     return measured({
-      ...this.#rates(measured(counters)), 'nats.connections': varz.connections, 'nats.stored-messages': jsz?.messages,
-      'nats.file-store': jsz && shareOf(jsz, 'file'), 'nats.memory-store': jsz && shareOf(jsz, 'memory'),
+      ...this.#rates(measured(counters)),
+      'nats.connections': varz.connections,
+      'nats.stored-messages': jsz?.messages,
+      'nats.file-store': jsz && shareOf(jsz, 'file'),
+      'nats.memory-store': jsz && shareOf(jsz, 'memory'),
     })
   }
 
   #streamingOf(jsz: Jsz, server: Server): Streaming {
-    const names = [server.isLameDuck, ...server.known.map(({ name, addresses }) => `${name} ${addresses.length}`)].join()
-    if (this.#derived?.jsz !== jsz || this.#derived.names !== names) this.#derived = { jsz, names, streaming: streamingOf(jsz, server, this.#kept) }
+    const names = [
+      server.isLameDuck,
+      ...server.known.map(({ name, addresses }) => `${name} ${addresses.length}`),
+    ].join()
+    if (this.#derived?.jsz !== jsz || this.#derived.names !== names)
+      this.#derived = { jsz, names, streaming: streamingOf(jsz, server, this.#kept) }
     this.#memory.groups = this.#derived.streaming.groups
     delete this.#memory.stopped
     return this.#derived.streaming

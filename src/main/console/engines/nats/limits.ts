@@ -18,17 +18,27 @@ export const isFull = (jsz: Jsz, store: Store): boolean => (shareOf(jsz, store) 
 
 export const storeOf = ({ config }: Stream): Store => (config?.storage === 'memory' ? 'memory' : 'file')
 
-/** A limit in bytes refuses the message that would exceed it. The next one is taken to be of the stream's average size. */
+/**
+ * A limit in bytes refuses the message that would exceed it. The next one is taken to be of the stream's average size.
+ */
 export function refusalOf(jsz: Jsz, account: Account, stream: Stream): Refusal {
-  const { config, state: { messages, bytes } } = stream
+  const {
+    config,
+    state: { messages, bytes },
+  } = stream
   if (!config || config.sealed) return {}
   const store = storeOf(stream)
   if (isFull(jsz, store)) return { writesRefused: `nats.${store}-store-full` }
   const nextBytes = messages > 0n ? bytes / messages : 1n
-  const [used, max] = store === 'file' ? [account.storage, account.reserved_storage] : [account.memory, account.reserved_memory]
+  const [used, max] =
+    store === 'file' ? [account.storage, account.reserved_storage] : [account.memory, account.reserved_memory]
   if (max > 0n && used + nextBytes * config.num_replicas > max) return { writesRefused: 'nats.account-full' }
-  const isAtLimit = (config.max_msgs > 0n && messages >= config.max_msgs) || (config.max_bytes > 0n && bytes + nextBytes > config.max_bytes)
+  const isAtLimit =
+    (config.max_msgs > 0n && messages >= config.max_msgs) ||
+    (config.max_bytes > 0n && bytes + nextBytes > config.max_bytes)
   if (config.discard !== 'new' || !isAtLimit) return {}
   // A message that replaces an older one of its subject still fits, as in a key-value bucket.
-  return config.max_msgs_per_subject > 0n ? { writesInDoubt: 'nats.stream-full' } : { writesRefused: 'nats.stream-full' }
+  return config.max_msgs_per_subject > 0n
+    ? { writesInDoubt: 'nats.stream-full' }
+    : { writesRefused: 'nats.stream-full' }
 }

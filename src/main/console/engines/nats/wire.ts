@@ -1,4 +1,7 @@
-/** As much of the text protocol of NATS as a request takes: https://docs.nats.io/reference/reference-protocols/nats-protocol */
+/**
+ * As much of the text protocol of NATS as a request takes:
+ * https://docs.nats.io/reference/reference-protocols/nats-protocol
+ */
 import { randomUUID } from 'node:crypto'
 import type { Socket } from 'node:net'
 import * as v from 'valibot'
@@ -19,7 +22,10 @@ export class Wire {
   readonly #line: Line
   readonly #inbox = `_INBOX.${randomUUID()}`
   /** By what is waited for: `INFO`, `TLS`, `PONG`, or the subject of a reply. */
-  readonly #waiting = new Map<string, { readonly resolve: (text: string | null) => void; readonly reject: (error: Error) => void }>()
+  readonly #waiting = new Map<
+    string,
+    { readonly resolve: (text: string | null) => void; readonly reject: (error: Error) => void }
+  >()
   #socket: Socket
   #failure: Error | null = null
   #parts: Buffer[] = []
@@ -27,7 +33,10 @@ export class Wire {
   /** The message whose payload comes next. One with headers only says that nobody listens. */
   #message: { readonly subject: string; readonly bytes: number; readonly hasHeaders: boolean } | null = null
   #requests = 0
-  /** One answer does for all pings that came together. Else a server that reads nothing could pile up millions of answers here. */
+  /**
+   * One answer does for all pings that came together. Else a server that reads nothing could pile up millions of
+   * answers here.
+   */
   #owesPong = false
 
   constructor(line: Line) {
@@ -42,13 +51,22 @@ export class Wire {
     if (tlsOptions === null && isRequired) throw new TroubleError(plainToTls(endpoint, NATS))
     if (tlsOptions === null) return
     if (!isRequired && !isOffered) throw new TroubleError(tlsToPlain(endpoint, NATS))
-    this.#socket = this.#listenTo(this.#line.secure(this.#socket)).once('secureConnect', () => { this.#settle('TLS', '') })
+    this.#socket = this.#listenTo(this.#line.secure(this.#socket)).once('secureConnect', () => {
+      this.#settle('TLS', '')
+    })
     await this.#waitFor('TLS')
   }
 
   async logIn(): Promise<void> {
     const { auth } = this.#line.access
-    const options = { name: 'quorate', verbose: false, protocol: 1, headers: true, no_responders: true, ...(auth && { user: auth.user, pass: auth.password }) }
+    const options = {
+      name: 'quorate',
+      verbose: false,
+      protocol: 1,
+      headers: true,
+      no_responders: true,
+      ...(auth && { user: auth.user, pass: auth.password }),
+    }
     this.#socket.write(`CONNECT ${JSON.stringify(options)}${END}SUB ${this.#inbox}.* 1${END}`)
     await this.ping()
   }
@@ -70,7 +88,11 @@ export class Wire {
   }
 
   #waitFor(key: string): Promise<string | null> {
-    return this.#failure === null ? new Promise((resolve, reject) => { this.#waiting.set(key, { resolve, reject }) }) : Promise.reject(this.#failure)
+    return this.#failure === null
+      ? new Promise((resolve, reject) => {
+          this.#waiting.set(key, { resolve, reject })
+        })
+      : Promise.reject(this.#failure)
   }
 
   #settle(key: string, text: string | null): void {
@@ -87,9 +109,15 @@ export class Wire {
 
   #listenTo(socket: Socket): Socket {
     return socket
-      .on('data', (part: Buffer) => { this.#take(part) })
-      .on('error', (error) => { this.#fail(error) })
-      .on('close', () => { if (socket === this.#socket) this.#fail(new Error('the connection ended before the answer did')) })
+      .on('data', (part: Buffer) => {
+        this.#take(part)
+      })
+      .on('error', (error) => {
+        this.#fail(error)
+      })
+      .on('close', () => {
+        if (socket === this.#socket) this.#fail(new Error('the connection ended before the answer did'))
+      })
   }
 
   #take(part: Buffer): void {
@@ -107,7 +135,8 @@ export class Wire {
       if (message === null) this.#follow(text)
       else this.#settle(message.subject, message.hasHeaders ? null : text)
     }
-    if (this.#message === null && rest.length > CONTROL_LINE_BYTES_MAX) this.#fail(new TroubleError(tooLarge(this.#line.endpoint, CONTROL_LINE_BYTES_MAX)))
+    if (this.#message === null && rest.length > CONTROL_LINE_BYTES_MAX)
+      this.#fail(new TroubleError(tooLarge(this.#line.endpoint, CONTROL_LINE_BYTES_MAX)))
     if (this.#owesPong) this.#socket.write(`PONG${END}`)
     this.#owesPong = false
     this.#parts = [rest]
@@ -127,8 +156,11 @@ export class Wire {
     else if (control.startsWith('INFO ')) this.#takeInfo(control.slice('INFO '.length))
     else if (control === 'PING') this.#owesPong = true
     else if (control === 'PONG') this.#settle('PONG', '')
-    else if (control.startsWith("-ERR 'Permissions Violation")) for (const key of this.#waiting.keys()) this.#settle(key, null)
-    else if (/^-ERR '(Authorization Violation|.*Authentication (Expired|Revoked))/.test(control)) this.#fail(new TroubleError(wrongPassword(endpoint, access.auth)))
-    else if (control !== '+OK') this.#fail(new Error(`it says ${JSON.stringify(control.slice(0, 60).replace(/[^\x20-\x7e]/g, '.'))}`))
+    else if (control.startsWith("-ERR 'Permissions Violation"))
+      for (const key of this.#waiting.keys()) this.#settle(key, null)
+    else if (/^-ERR '(Authorization Violation|.*Authentication (Expired|Revoked))/.test(control))
+      this.#fail(new TroubleError(wrongPassword(endpoint, access.auth)))
+    else if (control !== '+OK')
+      this.#fail(new Error(`it says ${JSON.stringify(control.slice(0, 60).replace(/[^\x20-\x7e]/g, '.'))}`))
   }
 }

@@ -5,12 +5,18 @@ import { connect, storeKeys } from './index'
 
 /** Its store hangs, so only /patroni is answered. */
 async function answerTo(own: string, status = 200) {
-  const member = await memberPlayedBy(connect, onTestFinished, (part, socket) => part.includes('GET /patroni') && socket.end(`HTTP/1.0 ${status} OK\r\n\r\n${own}`))
+  const member = await memberPlayedBy(
+    connect,
+    onTestFinished,
+    (part, socket) => part.includes('GET /patroni') && socket.end(`HTTP/1.0 ${status} OK\r\n\r\n${own}`),
+  )
   return member.ask(60_000, [])
 }
 
 test('a member answers although its store hangs', async () => {
-  expect(await answerTo(standby({ cluster_unlocked: true }))).toMatchObject({ answer: { memberId: null, said: { groups: [{ role: 'standby' }] } } })
+  expect(await answerTo(standby({ cluster_unlocked: true }))).toMatchObject({
+    answer: { memberId: null, said: { groups: [{ role: 'standby' }] } },
+  })
 })
 
 test('a standby reads the store in every fourth round only, and at once when its timeline changes', async () => {
@@ -40,7 +46,11 @@ test('a standby is not said to miss its store because loop_wait was raised', asy
   onTestFinished(() => void vi.useRealTimers())
   let loopWait = 1
   const member = await memberPlayedBy(connect, onTestFinished, (part, socket) => {
-    const page = part.includes('GET /patroni') ? standby({ dcs_last_seen: 1_000 - loopWait }) : part.includes('GET /config') ? `{"loop_wait":${loopWait}}` : '{"members":[]}'
+    const page = part.includes('GET /patroni')
+      ? standby({ dcs_last_seen: 1_000 - loopWait })
+      : part.includes('GET /config')
+        ? `{"loop_wait":${loopWait}}`
+        : '{"members":[]}'
     socket.end(`HTTP/1.0 200 OK\r\nDate: ${new Date(1_000_000).toUTCString()}\r\n\r\n${page}`)
   })
   const known = [] as const
@@ -61,5 +71,8 @@ test.each([
 })
 
 test('the key in the store follows from the id of the cluster', () => {
-  expect([storeKeys('my shop 7723'), storeKeys('shop')]).toEqual([{ key: '/service/my shop/initialize', value: '7723' }, null])
+  expect([storeKeys('my shop 7723'), storeKeys('shop')]).toEqual([
+    { key: '/service/my shop/initialize', value: '7723' },
+    null,
+  ])
 })

@@ -26,5 +26,7 @@ export const examine: Driver['examine'] = async (endpoint, access, greeting, dea
 /** The key that Patroni writes to its store when it creates a cluster, in the default namespace. */
 export function storeKeys(engineClusterId: string): { readonly key: string; readonly value: string } | null {
   const [, scope, system] = /^(.+) (\d+)$/.exec(engineClusterId) ?? []
-  return scope === undefined || system === undefined ? null : { key: `/service/${scope}/initialize`.replace(/\/+/g, '/'), value: system }
+  return scope === undefined || system === undefined
+    ? null
+    : { key: `/service/${scope}/initialize`.replace(/\/+/g, '/'), value: system }
 }

@@ -9,29 +9,68 @@ import { merged } from './merged'
 import { answerOf } from './observation'
 import { clusterOf, ownOf, settingsOf } from './pages'
 
-const patroni = (own: string, settings: object = {}): Answer => answerOf({
-  endpoint: 'p2:8008', known: [], askedAtMs: NOW_MS, rttMs: 1, dateMs: NOW_MS, certificateEndsAtMs: Infinity,
-  own: ownOf(own), cluster: clusterOf(cluster()), settings: settingsOf(config(settings)),
-})
+const patroni = (own: string, settings: object = {}): Answer =>
+  answerOf({
+    endpoint: 'p2:8008',
+    known: [],
+    askedAtMs: NOW_MS,
+    rttMs: 1,
+    dateMs: NOW_MS,
+    certificateEndsAtMs: Infinity,
+    own: ownOf(own),
+    cluster: clusterOf(cluster()),
+    settings: settingsOf(config(settings)),
+  })
 
 function postgres(group: Partial<GroupObservation>, more: Partial<Answer['said']> = {}): AskOutcome {
-  const usual = { groupId: 'wal', failover: 'manual', role: 'primary', fence: NOT_REPORTED, leaderId: 'p2', members: NOT_REPORTED, log: logWith({}), peers: [] } as const
-  return { ok: true, answer: { clusterId: '1', memberId: 'p2', members: null, said: saidWith({ rttMs: 1, version: '18.6', groups: [{ ...usual, ...group }], ...more }) } }
+  const usual = {
+    groupId: 'wal',
+    failover: 'manual',
+    role: 'primary',
+    fence: NOT_REPORTED,
+    leaderId: 'p2',
+    members: NOT_REPORTED,
+    log: logWith({}),
+    peers: [],
+  } as const
+  return {
+    ok: true,
+    answer: {
+      clusterId: '1',
+      memberId: 'p2',
+      members: null,
+      said: saidWith({ rttMs: 1, version: '18.6', groups: [{ ...usual, ...group }], ...more }),
+    },
+  }
 }
 
 test('PostgreSQL adds its refusals, listed rules and charted metrics; failover stays Patroni’s', () => {
-  const { said } = merged(patroni(primary(), { failsafe_mode: true }), postgres({ writesRefused: 'postgres.read-only' }, {
-    readings: [{ rule: 'postgres.read-only' }, { rule: 'postgres.sync-lost' }], metrics: { 'postgres.xid-age': 7, 'postgres.block-reads': 1 },
-  }), true)
+  const { said } = merged(
+    patroni(primary(), { failsafe_mode: true }),
+    postgres(
+      { writesRefused: 'postgres.read-only' },
+      {
+        readings: [{ rule: 'postgres.read-only' }, { rule: 'postgres.sync-lost' }],
+        metrics: { 'postgres.xid-age': 7, 'postgres.block-reads': 1 },
+      },
+    ),
+    true,
+  )
   expect(said).toMatchObject({
-    version: '3.0.2', readings: [{ rule: 'postgres.read-only' }], metrics: { 'postgres.xid-age': 7, 'patroni.timeline': 1 },
+    version: '3.0.2',
+    readings: [{ rule: 'postgres.read-only' }],
+    metrics: { 'postgres.xid-age': 7, 'patroni.timeline': 1 },
     groups: [{ groupId: 'streaming', failover: 'automatic', hasFailsafe: true, writesRefused: 'postgres.read-only' }],
   })
   expect(said.metrics).not.toHaveProperty(['postgres.block-reads'])
 })
 
 test('PostgreSQL overrules a read-only configuration that is not in force', () => {
-  const { said } = merged(patroni(primary(), { postgresql: { parameters: { default_transaction_read_only: true } } }), postgres({}), true)
+  const { said } = merged(
+    patroni(primary(), { postgresql: { parameters: { default_transaction_read_only: true } } }),
+    postgres({}),
+    true,
+  )
   expect([said.groups[0]?.writesRefused, said.readings]).toEqual([undefined, []])
 })
 
@@ -42,22 +81,40 @@ test.each([
   [{}, ['p1'], ['p1']],
 ])('with %j and %j confirming, commits depend on %j', (settings, among, expected) => {
   const own = primary({ replication: [sender('p1', 'sync'), sender('p3')] })
-  expect(merged(patroni(own, settings), postgres({ waitsFor: { count: 1, among } }), true).said.groups[0]?.waitsFor?.among).toEqual(expected)
+  expect(
+    merged(patroni(own, settings), postgres({ waitsFor: { count: 1, among } }), true).said.groups[0]?.waitsFor?.among,
+  ).toEqual(expected)
 })
 
 test('the leader of a standby cluster leads, although its PostgreSQL follows a stranger', () => {
-  const server = postgres({ role: 'standby', leaderId: NOT_REPORTED }, { readings: [{ rule: 'postgres.upstream-unknown' }] })
+  const server = postgres(
+    { role: 'standby', leaderId: NOT_REPORTED },
+    { readings: [{ rule: 'postgres.upstream-unknown' }] },
+  )
   expect(merged(patroni(standby({ role: 'standby_leader' })), server, true).said).toMatchObject({
-    groups: [{ role: 'primary', leaderId: 'p2' }], readings: [{ rule: 'patroni.standby-cluster' }],
+    groups: [{ role: 'primary', leaderId: 'p2' }],
+    readings: [{ rule: 'patroni.standby-cluster' }],
   })
 })
 
 test('a PostgreSQL that Patroni reports as stopped is no failure of the login', () => {
-  const rulesOf = (own: string) => merged(patroni(own), { ok: false, trouble: refused('p2:5432') }, true).said.readings?.map(({ rule }) => rule)
-  expect([rulesOf(primary()), rulesOf(primary({ state: 'stopped', xlog: undefined }))]).toEqual([['patroni.db-login'], ['patroni.not-running']])
+  const rulesOf = (own: string) =>
+    merged(patroni(own), { ok: false, trouble: refused('p2:5432') }, true).said.readings?.map(({ rule }) => rule)
+  expect([rulesOf(primary()), rulesOf(primary({ state: 'stopped', xlog: undefined }))]).toEqual([
+    ['patroni.db-login'],
+    ['patroni.not-running'],
+  ])
 })
 
 test('a primary that has no connection left is reported, although Patroni still reads it', () => {
-  const full = trouble('unreachable', 'unknown', 'status', 'p2:5432 has no connection to spare: sorry, too many clients already.', '')
-  expect(merged(patroni(primary()), { ok: false, trouble: full }, true).said.readings).toMatchObject([{ rule: 'postgres.connections-exhausted' }])
+  const full = trouble(
+    'unreachable',
+    'unknown',
+    'status',
+    'p2:5432 has no connection to spare: sorry, too many clients already.',
+    '',
+  )
+  expect(merged(patroni(primary()), { ok: false, trouble: full }, true).said.readings).toMatchObject([
+    { rule: 'postgres.connections-exhausted' },
+  ])
 })

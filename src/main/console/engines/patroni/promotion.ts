@@ -9,13 +9,19 @@ export const PAUSED: Bar = { reason: 'paused', setting: 'patronictl pause' }
 /** The tag that forbids a promotion. `nofailover` decides if it is set at all. */
 export function failoverBar(own: Own, { nofailover, failover_priority: priority }: Tags): Bar | null {
   if (typeof nofailover === 'boolean') return nofailover ? { reason: 'tag', setting: 'nofailover' } : null
-  return priority <= 0 && isAtLeast(own, '3.2') ? { reason: 'priority', setting: `failover_priority ${priority}` } : null
+  return priority <= 0 && isAtLeast(own, '3.2')
+    ? { reason: 'priority', setting: `failover_priority ${priority}` }
+    : null
 }
 
-export const isNeverSynchronous = (own: Own, { nosync, sync_priority: priority }: Tags): boolean => nosync ?? (priority <= 0 && isAtLeast(own, '4.1'))
+export const isNeverSynchronous = (own: Own, { nosync, sync_priority: priority }: Tags): boolean =>
+  nosync ?? (priority <= 0 && isAtLeast(own, '4.1'))
 
 export const isTooFarBehind = ({ own, lag, settings }: Told): boolean =>
-  lag !== undefined && settings !== null && lag > settings.maximum_lag_on_failover && failoverBar(own, own.tags) === null
+  lag !== undefined &&
+  settings !== null &&
+  lag > settings.maximum_lag_on_failover &&
+  failoverBar(own, own.tags) === null
 
 /** Why this standby would stay out of a leader race. What the operator has chosen comes before faults. */
 function ownBar(told: Told): Bar | null {
@@ -27,14 +33,17 @@ function ownBar(told: Told): Bar | null {
   if (own.pause) return PAUSED
   if (storeUnseenForMs(told) !== null) return { reason: 'disconnected', setting: 'dcs_last_seen' }
   if (own.watchdog_failed) return { reason: 'unhealthy', setting: 'watchdog_failed' }
-  if (settings?.check_timeline && leaderTimeline && own.timeline && own.timeline < leaderTimeline) return { reason: 'diverged', setting: 'check_timeline' }
+  if (settings?.check_timeline && leaderTimeline && own.timeline && own.timeline < leaderTimeline)
+    return { reason: 'diverged', setting: 'check_timeline' }
   return null
 }
 
 /** In synchronous mode only the standbys in the key /sync are promoted. A standby cluster ignores that mode. */
 function asynchronousIn({ cluster, settings }: Told): Ineligibility[] {
   if (!settings?.synchronous_mode || cluster === null || holderIn(cluster)?.role === 'standby_leader') return []
-  return cluster.members.flatMap(({ name, role }) => (role === 'replica' ? [{ memberId: idOf(name), reason: 'not-synchronous', setting: 'synchronous_mode' }] : []))
+  return cluster.members.flatMap(({ name, role }) =>
+    role === 'replica' ? [{ memberId: idOf(name), reason: 'not-synchronous', setting: 'synchronous_mode' }] : [],
+  )
 }
 
 /** A standby reports on itself. The key /sync is reported by the primary, which reads the store most often. */

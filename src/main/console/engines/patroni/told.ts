@@ -2,7 +2,16 @@
 import type { Page } from '../http'
 import { endpointId, memberAt, type KnownMember } from '../membership'
 import type { Timed } from '../said'
-import { apiOf, databaseOf, DEFAULT_SETTINGS, type Cluster, type History, type Listed, type Own, type Settings } from './pages'
+import {
+  apiOf,
+  databaseOf,
+  DEFAULT_SETTINGS,
+  type Cluster,
+  type History,
+  type Listed,
+  type Own,
+  type Settings,
+} from './pages'
 
 export interface Told extends Omit<Timed<unknown>, 'value'>, Pick<Page, 'dateMs' | 'certificateEndsAtMs'> {
   readonly endpoint: string
@@ -24,9 +33,11 @@ export const CLOCK_STEP_MS = 1_000
 
 export const idOf = endpointId
 
-/** How long ago the member reached the store; null if it never has. Both times are of its own clock, which may be off. */
+/**
+ * How long ago the member reached the store; null if it never has. Both times are of its own clock, which may be off.
+ */
 export const storeAgeMs = ({ own, dateMs }: Pick<Told, 'own' | 'dateMs'>): number | null =>
-  (own.dcs_last_seen > 0 && Number.isFinite(dateMs) ? Math.max(0, dateMs - own.dcs_last_seen * 1_000) : null)
+  own.dcs_last_seen > 0 && Number.isFinite(dateMs) ? Math.max(0, dateMs - own.dcs_last_seen * 1_000) : null
 
 /** The same if the member has missed a whole loop; else null. */
 export function storeUnseenForMs(told: Pick<Told, 'own' | 'dateMs' | 'settings'>): number | null {
@@ -37,11 +48,19 @@ export function storeUnseenForMs(told: Pick<Told, 'own' | 'dateMs' | 'settings'>
 /** The store, unless the member's reading of it is out of date. */
 export const currentCluster = (told: Told): Cluster | null => (storeUnseenForMs(told) === null ? told.cluster : null)
 
-/** The note `database` is kept on disk, so that the address of PostgreSQL is known when the member has left the store. */
+/**
+ * The note `database` is kept on disk, so that the address of PostgreSQL is known when the member has left the store.
+ */
 function memberOf(listed: Listed): KnownMember {
   const api = apiOf(listed)
   const database = api && databaseOf(listed, api)
-  return { id: idOf(listed.name), name: listed.name, voter: true, addresses: api === null ? [] : [api], ...(database && { notes: { database } }) }
+  return {
+    id: idOf(listed.name),
+    name: listed.name,
+    voter: true,
+    addresses: api === null ? [] : [api],
+    ...(database && { notes: { database } }),
+  }
 }
 
 export const databaseAt = (member: KnownMember | undefined): string | undefined => member?.notes?.['database']
@@ -49,10 +68,22 @@ export const databaseAt = (member: KnownMember | undefined): string | undefined 
 export const membersIn = (cluster: Cluster | null): KnownMember[] => cluster?.members.map(memberOf) ?? []
 
 /** The member that has answered; undefined if that cannot be told. Only later versions than 3.0.2 tell their names. */
-export function selfOf({ endpoint, known, own, cluster }: Pick<Told, 'endpoint' | 'known' | 'own' | 'cluster'>): KnownMember | undefined {
+export function selfOf({
+  endpoint,
+  known,
+  own,
+  cluster,
+}: Pick<Told, 'endpoint' | 'known' | 'own' | 'cluster'>): KnownMember | undefined {
   const listed = membersIn(cluster)
   const name = own.patroni.name ?? (memberAt(listed, endpoint) ?? memberAt(known, endpoint))?.name
   if (name === undefined) return undefined
   const notes = known.find((each) => each.name === name)?.notes
-  return { id: idOf(name), name, voter: true, addresses: [], ...(notes && { notes }), ...listed.find((each) => each.name === name) }
+  return {
+    id: idOf(name),
+    name,
+    voter: true,
+    addresses: [],
+    ...(notes && { notes }),
+    ...listed.find((each) => each.name === name),
+  }
 }

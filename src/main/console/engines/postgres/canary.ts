@@ -12,12 +12,16 @@ const IF_IN_RECOVERY = 'select where pg_catalog.pg_is_in_recovery()'
 const REFUSALS = ['25006', '53100', '53200', '54000', '58030']
 
 /** `endpoint` is the address of the PostgreSQL server. */
-export async function openCanary({ endpoint }: { readonly endpoint: string }, access: Access): Promise<CanaryConnection> {
+export async function openCanary(
+  { endpoint }: { readonly endpoint: string },
+  access: Access,
+): Promise<CanaryConnection> {
   const line = new Line(endpoint, access)
-  const connect = (): Promise<Connection> => connectOn(line).catch((error: unknown) => {
-    line.close()
-    throw error
-  })
+  const connect = (): Promise<Connection> =>
+    connectOn(line).catch((error: unknown) => {
+      line.close()
+      throw error
+    })
   let connection: Connection | null = await connect()
   return {
     async write() {
@@ -28,7 +32,8 @@ export async function openCanary({ endpoint }: { readonly endpoint: string }, ac
         return null
       } catch (error) {
         if (!(error instanceof pg.DatabaseError) || !REFUSALS.includes(error.code ?? '')) throw error
-        if ((await client.query(IF_IN_RECOVERY))?.length !== 0) throw new Error(`${endpoint} is a standby.`, { cause: error })
+        if ((await client.query(IF_IN_RECOVERY))?.length !== 0)
+          throw new Error(`${endpoint} is a standby.`, { cause: error })
         // A session keeps the settings that its database and role had at login, so it would stay read-only.
         client.close()
         connection = null

@@ -6,7 +6,11 @@ import { statusSchema } from './questions'
 
 function listed(address: string, neighbours: readonly number[], ...addresses: string[]): string | undefined {
   const status = v.parse(statusSchema, { ...P1, senders: [{ ...P1.senders[0], address }] })
-  return candidateReadings({ endpoint: 'db1:9769', status, known: [{ id: 'a', name: 'a', voter: true, addresses }] }, status.senders, neighbours)[0]?.detail
+  return candidateReadings(
+    { endpoint: 'db1:9769', status, known: [{ id: 'a', name: 'a', voter: true, addresses }] },
+    status.senders,
+    neighbours,
+  )[0]?.detail
 }
 
 test('where a standby may listen is listed, without the members that are known', () => {

@@ -1,6 +1,6 @@
 /**
- * Signs of life on replication connections. PostgreSQL drops a frozen peer only after wal_sender_timeout or wal_receiver_timeout, a minute by
- * default, and lists it as streaming until then.
+ * Signs of life on replication connections. PostgreSQL drops a frozen peer only after wal_sender_timeout or
+ * wal_receiver_timeout, a minute by default, and lists it as streaming until then.
  */
 import type { KnownMember } from '../membership'
 import { noteOf, type Heard } from './identity'
@@ -12,7 +12,10 @@ const GRACE_MS = 3_000
 /** An older message is no sign of life, however rarely the peer has to send one. */
 const SIGN_OF_LIFE_MS = { ofStandby: 15_000, ofUpstream: 5_000 } as const
 
-/** reply_time is by the standby's clock, so only its changes are certain. Times are by the clock of the server that is polled. */
+/**
+ * reply_time is by the standby's clock, so only its changes are certain. Times are by the clock of the server that is
+ * polled.
+ */
 interface Replies {
   readonly replyTime: number | null
   /** When this reply was first seen, and when the standby was first seen to lack WAL after it. */
@@ -28,23 +31,41 @@ export interface Progress {
   /** By `keyOf` of each sender. */
   readonly replies: ReadonlyMap<string, Replies>
   readonly waitsSinceMs: number | null
-  /** How old the statement is whose commit waited for a standby in the answer before, and still does. 0 if there is none. */
+  /**
+   * How old the statement is whose commit waited for a standby in the answer before, and still does. 0 if there is
+   * none.
+   */
   readonly blockedMs: number
 }
 
-const keyOf = ({ application, address, slot, sinceMs }: Sender): string => [application, address, slot, sinceMs].join('\n')
-const lacksWal = (status: Status, { written }: Sender): boolean => (written ?? 0n) < (status.primary?.flushed ?? endOf(status) ?? 0n)
+const keyOf = ({ application, address, slot, sinceMs }: Sender): string =>
+  [application, address, slot, sinceMs].join('\n')
+const lacksWal = (status: Status, { written }: Sender): boolean =>
+  (written ?? 0n) < (status.primary?.flushed ?? endOf(status) ?? 0n)
 
 export function progressAfter(before: Progress | null, status: Status): Progress {
-  const { nowMs, senders, sessions: { waitsSinceMs } } = status
+  const {
+    nowMs,
+    senders,
+    sessions: { waitsSinceMs },
+  } = status
   const repliesOf = (sender: Sender): Replies => {
     const last = before?.replies.get(keyOf(sender))
-    const replies = last?.replyTime === sender.repliedAtMs
-      ? last : { replyTime: sender.repliedAtMs, seenAtMs: nowMs, lacksSinceMs: null, earlierAtMs: before && last ? before.atMs : -Infinity }
+    const replies =
+      last?.replyTime === sender.repliedAtMs
+        ? last
+        : {
+            replyTime: sender.repliedAtMs,
+            seenAtMs: nowMs,
+            lacksSinceMs: null,
+            earlierAtMs: before && last ? before.atMs : -Infinity,
+          }
     return { ...replies, lacksSinceMs: lacksWal(status, sender) ? (replies.lacksSinceMs ?? nowMs) : null }
   }
   return {
-    atMs: nowMs, replies: new Map(senders.map((sender) => [keyOf(sender), repliesOf(sender)])), waitsSinceMs,
+    atMs: nowMs,
+    replies: new Map(senders.map((sender) => [keyOf(sender), repliesOf(sender)])),
+    waitsSinceMs,
     blockedMs: waitsSinceMs !== null && waitsSinceMs === before?.waitsSinceMs ? nowMs - waitsSinceMs : 0,
   }
 }
@@ -53,8 +74,16 @@ export function progressAfter(before: Progress | null, status: Status): Progress
 export type Liveness = 'up' | 'overdue' | 'down' | 'unknown'
 
 /** A standby confirms new WAL at once, and replies every wal_receiver_status_interval when there is none. */
-export function livenessOf(status: Status, progress: Progress, sender: Sender, member: KnownMember | undefined): Liveness {
-  const { nowMs, sessions: { waitsSinceMs } } = status
+export function livenessOf(
+  status: Status,
+  progress: Progress,
+  sender: Sender,
+  member: KnownMember | undefined,
+): Liveness {
+  const {
+    nowMs,
+    sessions: { waitsSinceMs },
+  } = status
   const replies = progress.replies.get(keyOf(sender))
   const intervalMs = Number(noteOf(member, 'statusIntervalMs') || status.statusIntervalMs)
   if (replies === undefined || sender.repliedAtMs === null || sender.state === 'startup') return 'unknown'
@@ -72,10 +101,17 @@ export function livenessOf(status: Status, progress: Progress, sender: Sender, m
 }
 
 /** What the standby `id` knows of the member that it is set to follow. */
-export function upstreamLivenessOf({ status: { receiver }, known }: Heard, id: string, upstream: KnownMember | undefined): Liveness {
+export function upstreamLivenessOf(
+  { status: { receiver }, known }: Heard,
+  id: string,
+  upstream: KnownMember | undefined,
+): Liveness {
   // While another standby is connected there, the fault may be this one's own.
   const isConnected = (member: KnownMember): boolean => member.id !== id && noteOf(member, 'upstream') !== ''
-  if (receiver === null) return upstream === undefined || known.some((each) => each.id !== upstream.id && isConnected(each)) ? 'unknown' : 'down'
+  if (receiver === null)
+    return upstream === undefined || known.some((each) => each.id !== upstream.id && isConnected(each))
+      ? 'unknown'
+      : 'down'
   if (!receiver.isStreaming || receiver.silentMs === null) return 'unknown'
   // After half of wal_receiver_timeout without a message, a standby asks for a reply.
   if (receiver.timeoutMs > 0 && receiver.silentMs > receiver.timeoutMs / 2 + GRACE_MS) return 'down'

@@ -14,7 +14,10 @@ const RENEW_AFTER_MS = 30_000
 
 /** Settings last for the one transaction: a pooler hands the server's connection to another client after it. */
 export async function ask<Schema extends v.GenericSchema>(
-  client: Connection, text: string, schema: Schema, timeoutMs = STATEMENT_TIMEOUT_MS,
+  client: Connection,
+  text: string,
+  schema: Schema,
+  timeoutMs = STATEMENT_TIMEOUT_MS,
 ): Promise<v.InferOutput<Schema>> {
   const settings = `set transaction read only; set local search_path = pg_catalog; set local statement_timeout = ${timeoutMs}`
   const [[json]] = fitted(v.tuple([v.tuple([v.string()])]), await client.query(`${settings}; ${text}`))
@@ -41,8 +44,9 @@ async function logIn(line: Line): Promise<Login> {
 }
 
 /**
- * The connection is renewed in the background. An open session does not notice a smart shutdown, which waits for it to end, nor a change of the
- * settings of its role. If a new login fails for another reason, such as max_connections, the old one goes on.
+ * The connection is renewed in the background. An open session does not notice a smart shutdown, which waits for it to
+ * end, nor a change of the settings of its role. If a new login fails for another reason, such as max_connections, the
+ * old one goes on.
  */
 export function keepLoggedIn(line: Line): { current(): Promise<Login>; close(): void } {
   let login: Login | null = null
@@ -57,11 +61,13 @@ export function keepLoggedIn(line: Line): { current(): Promise<Login>; close(): 
     async current() {
       if (next instanceof Error) throw next
       if (next !== null) login?.client.close()
-      login = next ?? login ?? await logIn(line)
+      login = next ?? login ?? (await logIn(line))
       next = null
       if (performance.now() >= renewAtMs) void renew()
       return login
     },
-    close: () => { login?.client.close() },
+    close: () => {
+      login?.client.close()
+    },
   }
 }

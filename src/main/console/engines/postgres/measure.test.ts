@@ -7,11 +7,20 @@ import { statusSchema } from './questions'
 
 test('each metric has a value on a primary or on a standby, and rates need two polls', () => {
   vi.useFakeTimers()
-  onTestFinished(() => { vi.useRealTimers() })
+  onTestFinished(() => {
+    vi.useRealTimers()
+  })
   const measure = createMeasure()
   expect(measure(v.parse(statusSchema, P1))).not.toHaveProperty(['postgres.wal-rate'])
   vi.advanceTimersByTime(2_000)
   const values = measure(v.parse(statusSchema, { ...P1_WAITING, counters: { transactions: 945, blockReads: 782 } }))
-  expect(values).toMatchObject({ 'postgres.transactions': 10, 'postgres.wal-rate': 90_200, 'postgres.retained-wal': 178_000, 'postgres.commit-waits': 1 })
-  expect(Object.keys({ ...values, ...createMeasure()(v.parse(statusSchema, P2)) }).sort()).toEqual(METRICS.map(({ name }) => name).sort())
+  expect(values).toMatchObject({
+    'postgres.transactions': 10,
+    'postgres.wal-rate': 90_200,
+    'postgres.retained-wal': 178_000,
+    'postgres.commit-waits': 1,
+  })
+  expect(Object.keys({ ...values, ...createMeasure()(v.parse(statusSchema, P2)) }).sort()).toEqual(
+    METRICS.map(({ name }) => name).sort(),
+  )
 })

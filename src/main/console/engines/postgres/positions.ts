@@ -6,11 +6,15 @@ import type { Status } from './questions'
 export const timelineOf = ({ primary, standby }: Status): bigint => (primary ?? standby)?.timeline ?? 0n
 
 /** After a fork the same LSN names different WAL, so positions compare only within one timeline. */
-export const positionOn = ({ systemId }: Status, timeline: bigint | string, value: bigint): Position =>
-  ({ unit: 'bytes', lineage: `${systemId}/${timeline}`, value, notation: 'lsn' })
+export const positionOn = ({ systemId }: Status, timeline: bigint | string, value: bigint): Position => ({
+  unit: 'bytes',
+  lineage: `${systemId}/${timeline}`,
+  value,
+  notation: 'lsn',
+})
 
 export const positionIn = (status: Status, value: bigint | null): Measured<Position> =>
-  (value === null ? NOT_REPORTED : positionOn(status, timelineOf(status), value))
+  value === null ? NOT_REPORTED : positionOn(status, timelineOf(status), value)
 
 /** Where its WAL ends. A standby that has restarted receives from the start of a file that it has replayed in part. */
 export function endOf({ primary, standby }: Status): bigint | null {

@@ -1,16 +1,40 @@
-/** What a server is asked, and the shape of its answers. Each question gives one JSON text; 64-bit numbers in it are strings. */
+/**
+ * What a server is asked, and the shape of its answers. Each question gives one JSON text; 64-bit numbers in it are
+ * strings.
+ */
 import * as v from 'valibot'
 
 /** Senders, and slots, of one server that are read. */
 const ROWS_MAX = 256
 const TEXT_CHARACTERS_MAX = 1_024
 
-const text = v.pipe(v.string(), v.transform((told) => told.slice(0, TEXT_CHARACTERS_MAX)))
+const text = v.pipe(
+  v.string(),
+  v.transform((told) => told.slice(0, TEXT_CHARACTERS_MAX)),
+)
 /** Names have at most 63 bytes, unless the server was built otherwise. */
-const name = v.pipe(v.string(), v.transform((told) => told.slice(0, 63)))
+const name = v.pipe(
+  v.string(),
+  v.transform((told) => told.slice(0, 63)),
+)
 const number = v.pipe(v.number(), v.finite())
-const whole = v.pipe(v.string(), v.regex(/^-?\d{1,20}$/), v.transform((told) => BigInt(told)))
-const lsn = v.pipe(v.string(), v.regex(/^[0-9A-F]{1,8}\/[0-9A-F]{1,8}$/), v.transform((told) => BigInt(`0x${told.split('/').map((half) => half.padStart(8, '0')).join('')}`)))
+const whole = v.pipe(
+  v.string(),
+  v.regex(/^-?\d{1,20}$/),
+  v.transform((told) => BigInt(told)),
+)
+const lsn = v.pipe(
+  v.string(),
+  v.regex(/^[0-9A-F]{1,8}\/[0-9A-F]{1,8}$/),
+  v.transform((told) =>
+    BigInt(
+      `0x${told
+        .split('/')
+        .map((half) => half.padStart(8, '0'))
+        .join('')}`,
+    ),
+  ),
+)
 const port = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(65_535))
 const rows = <Row extends v.GenericSchema>(row: Row) => v.nullish(v.pipe(v.array(row), v.maxLength(ROWS_MAX)), [])
 
@@ -21,7 +45,8 @@ const one = (select: string): string => `(select to_json(one) from (${select}) o
 const all = (select: string): string => `(select json_agg(each) from (${select} limit ${ROWS_MAX}) each)`
 
 /** Every user may ask this, of every version that has JSON. */
-export const HELLO = json(`select split_part(current_setting('server_version'), ' ', 1) as version, current_setting('server_version_num')::int as "versionNumber",
+export const HELLO =
+  json(`select split_part(current_setting('server_version'), ' ', 1) as version, current_setting('server_version_num')::int as "versionNumber",
   exists(select 1 from pg_roles where rolname = 'pg_monitor' and pg_has_role(oid, 'USAGE')) as "isMonitor", pg_backend_pid() as pid`)
 export const helloSchema = v.object({ version: name, versionNumber: number, isMonitor: v.boolean(), pid: number })
 
@@ -45,7 +70,10 @@ const SAMPLE_ROWS = 1_000
 /** 16384 is FirstNormalObjectId. */
 const USER_TABLES = `select oid from pg_class where oid >= 16384 and relkind in ('r', 'p') limit ${SAMPLE_ROWS}`
 
-/** The database `postgres` is there for maintenance, unless it is seen to hold tables. A limit of -2 marks a half-dropped database. */
+/**
+ * The database `postgres` is there for maintenance, unless it is seen to hold tables. A limit of -2 marks a
+ * half-dropped database.
+ */
 const DATABASES = `select datname as name from pg_database where datallowconn and not datistemplate and datconnlimit <> -2
   and (datname <> 'postgres' or (current_database() = 'postgres' and exists(${USER_TABLES}))) order by oid`
 
@@ -60,7 +88,10 @@ const OVERRIDES = `select datname as database, rolname as role, split_part(entry
   where split_part(entry, '=', 1) in ${OVERRIDABLE_LIST} and (setrole = 0 or (rolcanlogin and rolname <> session_user))
   order by setrole, setdatabase`
 
-/** A sender that is connected to a database is logical, also while it copies a table and holds no slot. Base backups are left out. */
+/**
+ * A sender that is connected to a database is logical, also while it copies a table and holds no slot. Base backups are
+ * left out.
+ */
 const SENDERS = `select application_name as application, host(client_addr) as address, ${ms('backend_start')} as "sinceMs", state,
   sync_state as sync, slot_name as slot, (select datid is not null from pg_stat_get_activity(sender.pid)) is true as "isLogical",
   sent_lsn as sent, write_lsn as written, flush_lsn as flushed, replay_lsn as replayed, ${ms('reply_time')} as "repliedAtMs",
@@ -85,8 +116,8 @@ const SESSIONS = `select count(*) filter (where backend_type = 'client backend')
   from pg_stat_activity`
 
 /**
- * The last checkpoint names an old timeline until the next one is done, so it counts only for a standby that has no later WAL file. Columns of slots
- * that came with version 13 are read through `to_jsonb`.
+ * The last checkpoint names an old timeline until the next one is done, so it counts only for a standby that has no
+ * later WAL file. Columns of slots that came with version 13 are read through `to_jsonb`.
  */
 export const STATUS = json(`select
   (select system_identifier::text from pg_control_system()) as "systemId", (extract(epoch from pg_postmaster_start_time()) * 1000000)::bigint::text as "startedAt",
@@ -114,50 +145,121 @@ export const STATUS = json(`select
   (select last_failed_wal from pg_stat_archiver where last_failed_time > coalesce(last_archived_time, '-infinity')
     and (current_setting('archive_mode') = 'always' or (current_setting('archive_mode') = 'on' and not pg_is_in_recovery()))) as "notArchived"`)
 
-const timeline = v.pipe(v.string(), v.regex(/^[0-9A-F]{8}$/), v.transform((hex) => BigInt(`0x${hex}`)))
+const timeline = v.pipe(
+  v.string(),
+  v.regex(/^[0-9A-F]{8}$/),
+  v.transform((hex) => BigInt(`0x${hex}`)),
+)
 
 const sender = v.object({
-  application: name, address: v.nullable(name), sinceMs: number, state: name, sync: v.picklist(['sync', 'quorum', 'potential', 'async']), slot: v.nullable(name), isLogical: v.boolean(),
-  sent: v.nullable(lsn), written: v.nullable(lsn), flushed: v.nullable(lsn), replayed: v.nullable(lsn),
-  lagSeconds: v.nullable(number), flushLagSeconds: v.nullable(number),
+  application: name,
+  address: v.nullable(name),
+  sinceMs: number,
+  state: name,
+  sync: v.picklist(['sync', 'quorum', 'potential', 'async']),
+  slot: v.nullable(name),
+  isLogical: v.boolean(),
+  sent: v.nullable(lsn),
+  written: v.nullable(lsn),
+  flushed: v.nullable(lsn),
+  replayed: v.nullable(lsn),
+  lagSeconds: v.nullable(number),
+  flushLagSeconds: v.nullable(number),
   /** By the standby's clock. */
   repliedAtMs: v.nullable(number),
 })
 
-export const statusSchema = v.pipe(v.object({
-  /** The server prints the unsigned identifier as a signed number. */
-  systemId: v.pipe(whole, v.transform((id) => BigInt.asUintN(64, id).toString())),
-  startedAt: whole, clusterName: name, port, address: v.nullable(name), socketFolders: text, conninfo: text, nowMs: number, syncNames: text,
-  versionNumber: number, statusIntervalMs: number,
-  /** As they hold in the monitoring session. */
-  settings: rows(v.object({ name: v.picklist(OVERRIDABLE), value: name, source: name })),
-  /** Null: for all databases, or all roles. `isWriter`: the role owns something, or may change a table. */
-  overrides: rows(v.object({
-    database: v.nullable(name), role: v.nullable(name), name: v.picklist(OVERRIDABLE), value: name, isSuperuser: v.boolean(), isWriter: v.boolean(),
-  })),
-  databases: rows(v.object({ name })),
-  /** `promotedAt`: where replay ended, if it has been a streaming standby since its start. */
-  primary: v.nullable(v.object({ timeline, written: lsn, flushed: lsn, promotedAt: v.nullable(lsn), xidAge: number, multixactAge: number })),
-  standby: v.nullable(v.object({
-    timeline, received: v.nullable(lsn), replayed: v.nullable(lsn), isPaused: v.boolean(), delayMs: number, hasRestoreCommand: v.boolean(),
-  })),
-  /** Null unless it is connected to a source of WAL. */
-  receiver: v.nullable(v.object({
-    host: v.nullable(text), port: v.nullable(port), slot: v.nullable(name), sinceMs: v.nullable(number), isStreaming: v.boolean(),
-    silentMs: v.nullable(number), timeoutMs: number,
-  })),
-  senders: rows(sender),
-  slots: rows(v.object({
-    name, kind: v.picklist(['physical', 'logical']), database: v.nullable(name), isActive: v.boolean(), restart: v.nullable(lsn), status: v.nullable(name), safeBytes: v.nullable(whole),
-    invalidation: v.nullable(name),
-  })),
-  /** `waitsSinceMs`: when the oldest statement began whose commit waits for a standby. */
-  sessions: v.object({
-    open: number, allowed: number, lockWaits: number, commitWaits: number, waitsSinceMs: v.nullable(number), transactionSinceMs: v.nullable(number),
+export const statusSchema = v.pipe(
+  v.object({
+    /** The server prints the unsigned identifier as a signed number. */
+    systemId: v.pipe(
+      whole,
+      v.transform((id) => BigInt.asUintN(64, id).toString()),
+    ),
+    startedAt: whole,
+    clusterName: name,
+    port,
+    address: v.nullable(name),
+    socketFolders: text,
+    conninfo: text,
+    nowMs: number,
+    syncNames: text,
+    versionNumber: number,
+    statusIntervalMs: number,
+    /** As they hold in the monitoring session. */
+    settings: rows(v.object({ name: v.picklist(OVERRIDABLE), value: name, source: name })),
+    /** Null: for all databases, or all roles. `isWriter`: the role owns something, or may change a table. */
+    overrides: rows(
+      v.object({
+        database: v.nullable(name),
+        role: v.nullable(name),
+        name: v.picklist(OVERRIDABLE),
+        value: name,
+        isSuperuser: v.boolean(),
+        isWriter: v.boolean(),
+      }),
+    ),
+    databases: rows(v.object({ name })),
+    /** `promotedAt`: where replay ended, if it has been a streaming standby since its start. */
+    primary: v.nullable(
+      v.object({
+        timeline,
+        written: lsn,
+        flushed: lsn,
+        promotedAt: v.nullable(lsn),
+        xidAge: number,
+        multixactAge: number,
+      }),
+    ),
+    standby: v.nullable(
+      v.object({
+        timeline,
+        received: v.nullable(lsn),
+        replayed: v.nullable(lsn),
+        isPaused: v.boolean(),
+        delayMs: number,
+        hasRestoreCommand: v.boolean(),
+      }),
+    ),
+    /** Null unless it is connected to a source of WAL. */
+    receiver: v.nullable(
+      v.object({
+        host: v.nullable(text),
+        port: v.nullable(port),
+        slot: v.nullable(name),
+        sinceMs: v.nullable(number),
+        isStreaming: v.boolean(),
+        silentMs: v.nullable(number),
+        timeoutMs: number,
+      }),
+    ),
+    senders: rows(sender),
+    slots: rows(
+      v.object({
+        name,
+        kind: v.picklist(['physical', 'logical']),
+        database: v.nullable(name),
+        isActive: v.boolean(),
+        restart: v.nullable(lsn),
+        status: v.nullable(name),
+        safeBytes: v.nullable(whole),
+        invalidation: v.nullable(name),
+      }),
+    ),
+    /** `waitsSinceMs`: when the oldest statement began whose commit waits for a standby. */
+    sessions: v.object({
+      open: number,
+      allowed: number,
+      lockWaits: number,
+      commitWaits: number,
+      waitsSinceMs: v.nullable(number),
+      transactionSinceMs: v.nullable(number),
+    }),
+    counters: v.object({ transactions: number, blockReads: number }),
+    notArchived: v.nullable(name),
   }),
-  counters: v.object({ transactions: number, blockReads: number }),
-  notArchived: v.nullable(name),
-}), v.check(({ primary, standby }) => (primary === null) !== (standby === null), 'its role changed while it answered'))
+  v.check(({ primary, standby }) => (primary === null) !== (standby === null), 'its role changed while it answered'),
+)
 
 export type Status = v.InferOutput<typeof statusSchema>
 export type Sender = Status['senders'][number]
@@ -167,4 +269,5 @@ export const isArchiver = ({ isLogical, written, flushed, replayed }: Sender): b
   !isLogical && replayed === null && (written ?? flushed) !== null
 export const servesStandby = (sender: Sender): boolean => !sender.isLogical && !isArchiver(sender)
 /** The first copy of a subscription's table. Its connection has the name of its slot. */
-export const isTableCopy = ({ isLogical, application }: Sender): boolean => isLogical && /_\d+_sync_\d+(_\d+)?$/.test(application)
+export const isTableCopy = ({ isLogical, application }: Sender): boolean =>
+  isLogical && /_\d+_sync_\d+(_\d+)?$/.test(application)

@@ -14,7 +14,9 @@ export const NOW = 1_798_224_847_314
 const inWords = (sentence: Sentence): string => say(sentence, sentencesOfRules(RULES, 'en'))
 /** What answers at each endpoint. */
 export type Servers = Readonly<Record<string, unknown>>
-export const local = (...answers: readonly (Readonly<Record<string, unknown>> & { readonly port: number })[]): Servers => Object.fromEntries(answers.map((each) => [`127.0.0.1:${each.port}`, each]))
+export const local = (
+  ...answers: readonly (Readonly<Record<string, unknown>> & { readonly port: number })[]
+): Servers => Object.fromEntries(answers.map((each) => [`127.0.0.1:${each.port}`, each]))
 export const WELL = local(P1, P2, P3)
 
 /** Asks the servers of each step three times, and tells what follows from the last step. */
@@ -27,7 +29,11 @@ export function seen(...steps: readonly Servers[]) {
       const status = v.parse(statusSchema, told)
       const after = progressAfter(progress.get(endpoint) ?? null, status)
       progress.set(endpoint, after)
-      const answer = answerOf({ endpoint, status, known: knownIn(membership) }, after, { rttMs: 1, version: '15.20', usedBytes: 1n })
+      const answer = answerOf({ endpoint, status, known: knownIn(membership) }, after, {
+        rttMs: 1,
+        version: '15.20',
+        usedBytes: 1n,
+      })
       membership = afterAnswer(membership, { ...answer, endpoint }, true)
       return answer
     })
@@ -38,9 +44,17 @@ export function seen(...steps: readonly Servers[]) {
     const said = answers.find(({ memberId }) => memberId === id)?.said
     return said === undefined ? silentObservation(about, 'timeout', '') : { ...said, ...about }
   })
-  const derivation = derive({ clusterId: 'c', atMs: NOW, expected, observations }, NOW, { ...DEFAULT_THRESHOLDS, engineRules: Object.fromEntries(RULES.map((rule) => [rule.code, rule])) })
+  const derivation = derive({ clusterId: 'c', atMs: NOW, expected, observations }, NOW, {
+    ...DEFAULT_THRESHOLDS,
+    engineRules: Object.fromEntries(RULES.map((rule) => [rule.code, rule])),
+  })
   return {
-    ...derivation, answers, names: expected.map(({ name }) => name), ids: expected.map(({ id }) => id), text: inWords(derivation.sentence),
-    codes: derivation.issues.map(({ code }) => code), texts: derivation.issues.map(({ sentence }) => inWords(sentence)),
+    ...derivation,
+    answers,
+    names: expected.map(({ name }) => name),
+    ids: expected.map(({ id }) => id),
+    text: inWords(derivation.sentence),
+    codes: derivation.issues.map(({ code }) => code),
+    texts: derivation.issues.map(({ sentence }) => inWords(sentence)),
   }
 }

@@ -15,11 +15,19 @@ export const serverSetting = ({ settings }: Status, name: Name): Status['setting
 export function settingFor(status: Status, name: Name, database: string, role: string | null = null): string {
   const set = (inDatabase: string | null, forRole: string | null): string | undefined =>
     status.overrides.find((each) => each.name === name && each.database === inDatabase && each.role === forRole)?.value
-  return set(database, role) ?? set(null, role) ?? set(database, null) ?? set(null, null) ?? serverSetting(status, name)?.value ?? BUILT_IN[name]
+  return (
+    set(database, role) ??
+    set(null, role) ??
+    set(database, null) ??
+    set(null, null) ??
+    serverSetting(status, name)?.value ??
+    BUILT_IN[name]
+  )
 }
 
 /** The databases that applications write to. */
-export const databasesOf = ({ databases }: Status): string[] => (databases.length === 0 ? ['postgres'] : databases.map(({ name }) => name))
+export const databasesOf = ({ databases }: Status): string[] =>
+  databases.length === 0 ? ['postgres'] : databases.map(({ name }) => name)
 
 /** An override keeps the spelling in which it was given. */
 export const isOff = (value: string): boolean => /^(of|f|n|0)/.test(value)

@@ -10,14 +10,24 @@ type Slot = Status['slots'][number]
 const SAFE_PERCENT_MIN = 20n
 
 /** By invalidation_reason. Versions before 16 know only the first. */
-const INVALIDATIONS = new Map<string, EngineRuleCode>([['wal_removed', 'postgres.slot-lost'], ['idle_timeout', 'postgres.slot-timed-out']])
+const INVALIDATIONS = new Map<string, EngineRuleCode>([
+  ['wal_removed', 'postgres.slot-lost'],
+  ['idle_timeout', 'postgres.slot-timed-out'],
+])
 
-export function slotOf(status: Status, { name, kind, database, isActive, restart, status: wal, safeBytes, invalidation }: Slot): SlotObservation {
+export function slotOf(
+  status: Status,
+  { name, kind, database, isActive, restart, status: wal, safeBytes, invalidation }: Slot,
+): SlotObservation {
   const isLost = wal === 'lost' || invalidation !== null
   const keptBytes = restart === null || isLost ? 0n : bytesAfter(status, restart)
-  const isTight = safeBytes !== null && !isUnknown(keptBytes) && safeBytes * 100n < (safeBytes + keptBytes) * SAFE_PERCENT_MIN
+  const isTight =
+    safeBytes !== null && !isUnknown(keptBytes) && safeBytes * 100n < (safeBytes + keptBytes) * SAFE_PERCENT_MIN
   return {
-    name, kind, ...(database !== null && { database }), keptBytes,
+    name,
+    kind,
+    ...(database !== null && { database }),
+    keptBytes,
     isActive: isActive || status.senders.some((sender) => isTableCopy(sender) && sender.application === name),
     state: isLost ? 'lost' : wal === 'unreserved' || isTight ? 'at-risk' : 'kept',
   }
@@ -26,7 +36,8 @@ export function slotOf(status: Status, { name, kind, database, isActive, restart
 export function slotReadings(status: Status, slot: Slot): Reading[] {
   const { name: subject, isActive, keptBytes, state } = slotOf(status, slot)
   const reason = slot.invalidation ?? 'wal_removed'
-  if (state === 'lost') return [{ rule: INVALIDATIONS.get(reason) ?? 'postgres.slot-conflict', subject, detail: reason }]
+  if (state === 'lost')
+    return [{ rule: INVALIDATIONS.get(reason) ?? 'postgres.slot-conflict', subject, detail: reason }]
   if (isUnknown(keptBytes) || slot.restart === null) return []
   const detail = bytesInWords(Number(keptBytes))
   if (state === 'at-risk') return [{ rule: 'postgres.slot-at-risk', subject, detail }]

@@ -9,7 +9,10 @@ import { canCommit, commitsWait, confirmationOf } from './synchronous'
 const READ_ONLY = 'default_transaction_read_only'
 const WRAPAROUND_AGE = 2 ** 31 - 1
 /** How many IDs before wraparound the server stops assigning them (varsup.c, multixact.c). */
-const RESERVED_IDS = { since14: { xids: 3_000_000, multixacts: 3_000_000 }, before14: { xids: 1_000_000, multixacts: 100 } } as const
+const RESERVED_IDS = {
+  since14: { xids: 3_000_000, multixacts: 3_000_000 },
+  before14: { xids: 1_000_000, multixacts: 100 },
+} as const
 const BLOCKED_AFTER_MS = 5_000
 const NAMES_MAX = 5
 
@@ -18,22 +21,34 @@ interface Finding extends Reading {
   readonly effect?: 'writesRefused' | 'writesInDoubt'
 }
 
-const listOf = (names: readonly string[]): string => [...names.slice(0, NAMES_MAX), ...(names.length > NAMES_MAX ? ['…'] : [])].join(', ')
+const listOf = (names: readonly string[]): string =>
+  [...names.slice(0, NAMES_MAX), ...(names.length > NAMES_MAX ? ['…'] : [])].join(', ')
 
 function readOnly(status: Status): Finding[] {
   const databases = databasesOf(status)
-  const isReadOnly = (database: string, role: string | null = null): boolean => !isOff(settingFor(status, READ_ONLY, database, role))
+  const isReadOnly = (database: string, role: string | null = null): boolean =>
+    !isOff(settingFor(status, READ_ONLY, database, role))
   const overrides = status.overrides.filter(({ name }) => name === READ_ONLY)
   /** Roles for which a database is, or is not, read-only in contrast to all other roles. */
-  const exceptions = (areReadOnly: boolean) => overrides.filter(({ role }) =>
-    role !== null && databases.some((database) => isReadOnly(database, role) === areReadOnly && isReadOnly(database) !== areReadOnly))
+  const exceptions = (areReadOnly: boolean) =>
+    overrides.filter(
+      ({ role }) =>
+        role !== null &&
+        databases.some(
+          (database) => isReadOnly(database, role) === areReadOnly && isReadOnly(database) !== areReadOnly,
+        ),
+    )
   const rolesOf = (some: typeof overrides): string[] => [...new Set(some.flatMap(({ role }) => role ?? []))]
   const [closed, restricted] = [databases.filter((database) => isReadOnly(database)), exceptions(true)]
   const server = serverSetting(status, READ_ONLY)
   // An exception for a superuser is a way in for maintenance.
   if (closed.length === databases.length && exceptions(false).every(({ isSuperuser }) => isSuperuser)) {
     const isForAll = overrides.some(({ database, role, value }) => database === null && role === null && !isOff(value))
-    const detail = isForAll ? 'ALTER ROLE ALL' : server?.value === 'on' ? server.source : `ALTER DATABASE ${listOf(closed)}`
+    const detail = isForAll
+      ? 'ALTER ROLE ALL'
+      : server?.value === 'on'
+        ? server.source
+        : `ALTER DATABASE ${listOf(closed)}`
     return [{ effect: 'writesRefused', rule: 'postgres.read-only', detail }]
   }
   const writers = rolesOf(restricted.filter(({ isWriter }) => isWriter))
@@ -41,15 +56,19 @@ function readOnly(status: Status): Finding[] {
   if (affected.length > 0) return [{ rule: 'postgres.read-only-in-part', detail: listOf(affected) }]
   const isHidden = status.settings.some(({ name, source }) => name === READ_ONLY && source.includes('user'))
   return [
-    ...(restricted.length > 0 ? [{ rule: 'postgres.read-only-roles', detail: listOf(rolesOf(restricted)) } as const] : []),
+    ...(restricted.length > 0
+      ? [{ rule: 'postgres.read-only-roles', detail: listOf(rolesOf(restricted)) } as const]
+      : []),
     ...(isHidden ? [{ rule: 'postgres.read-only-hidden' } as const] : []),
   ]
 }
 
 function exhausted({ primary, versionNumber, sessions: { open, allowed } }: Status): Finding[] {
   const reserved = RESERVED_IDS[versionNumber >= 140_000 ? 'since14' : 'before14']
-  if ((primary?.xidAge ?? 0) >= WRAPAROUND_AGE - reserved.xids) return [{ effect: 'writesRefused', rule: 'postgres.xids-exhausted' }]
-  if ((primary?.multixactAge ?? 0) >= WRAPAROUND_AGE - reserved.multixacts) return [{ rule: 'postgres.multixacts-exhausted' }]
+  if ((primary?.xidAge ?? 0) >= WRAPAROUND_AGE - reserved.xids)
+    return [{ effect: 'writesRefused', rule: 'postgres.xids-exhausted' }]
+  if ((primary?.multixactAge ?? 0) >= WRAPAROUND_AGE - reserved.multixacts)
+    return [{ rule: 'postgres.multixacts-exhausted' }]
   return open >= allowed ? [{ rule: 'postgres.connections-exhausted', detail: String(allowed) }] : []
 }
 
@@ -62,13 +81,24 @@ function blocked(status: Status, { blockedMs }: Progress, served: readonly Serve
   if (isBlocked) return [{ effect: 'writesRefused', rule: 'postgres.commits-blocked' }]
   if (canCommit(confirmationOf(status, served, ['down', 'overdue']))) return []
   const overdue = served.filter(({ liveness, sender }) => liveness === 'overdue' && sender.sync !== 'async')
-  return [{ effect: 'writesInDoubt', rule: 'postgres.standby-overdue', detail: listOf(overdue.map(({ member, peer }) => member?.name ?? peer.name ?? '')) }]
+  return [
+    {
+      effect: 'writesInDoubt',
+      rule: 'postgres.standby-overdue',
+      detail: listOf(overdue.map(({ member, peer }) => member?.name ?? peer.name ?? '')),
+    },
+  ]
 }
 
 type Verdict = Pick<GroupObservation, NonNullable<Finding['effect']>>
 
-export function writesOf(status: Status, progress: Progress, served: readonly Served[]): { readonly verdict: Verdict; readonly readings: Reading[] } {
-  const findings = status.primary === null ? [] : [...readOnly(status), ...exhausted(status), ...blocked(status, progress, served)]
+export function writesOf(
+  status: Status,
+  progress: Progress,
+  served: readonly Served[],
+): { readonly verdict: Verdict; readonly readings: Reading[] } {
+  const findings =
+    status.primary === null ? [] : [...readOnly(status), ...exhausted(status), ...blocked(status, progress, served)]
   const verdict: { -readonly [Effect in keyof Verdict]: EngineRuleCode } = {}
   const readings = findings.map(({ effect, ...reading }) => {
     if (effect !== undefined) verdict[effect] ??= reading.rule

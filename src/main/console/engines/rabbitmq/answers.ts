@@ -18,12 +18,15 @@ export const PATHS = {
   flags: '/api/feature-flags?columns=name,state',
   // These wait for every node, also for one that hangs.
   overview: '/api/overview?disable_stats=true&columns=node,rabbitmq_version,cluster_name,object_totals',
-  nodes: '/api/nodes?columns=name,running,being_drained,partitions,mem_used,mem_limit,disk_free,disk_free_limit,fd_used,fd_total,proc_used,connection_created_details.rate',
+  nodes:
+    '/api/nodes?columns=name,running,being_drained,partitions,mem_used,mem_limit,disk_free,disk_free_limit,fd_used,fd_total,proc_used,connection_created_details.rate',
   listeners: '/api/overview?columns=listeners',
   vhosts: '/api/vhosts?disable_stats=true&columns=name,cluster_state',
-  queues: '/api/queues?disable_stats=true&columns=name,vhost,type,state,node,leader,members,online,durable,exclusive,auto_delete,slave_nodes,synchronised_slave_nodes'
-    + ',policy,effective_policy_definition,arguments.x-overflow,arguments.x-max-length,arguments.x-max-length-bytes',
-  statistics: '/api/queues?columns=name,vhost,members,online,effective_policy_definition,messages_ready,message_bytes_ready',
+  queues:
+    '/api/queues?disable_stats=true&columns=name,vhost,type,state,node,leader,members,online,durable,exclusive,auto_delete,slave_nodes,synchronised_slave_nodes' +
+    ',policy,effective_policy_definition,arguments.x-overflow,arguments.x-max-length,arguments.x-max-length-bytes',
+  statistics:
+    '/api/queues?columns=name,vhost,members,online,effective_policy_definition,messages_ready,message_bytes_ready',
   critical: '/api/health/checks/node-is-quorum-critical',
   /** Followed by VHOST/QUEUE/status. */
   status: '/api/queues/quorum/',
@@ -33,39 +36,95 @@ export const PATHS = {
 
 const name = v.pipe(v.string(), v.maxLength(NAME_CHARACTERS_MAX))
 const nodeName = v.pipe(name, v.nonEmpty())
-const fewOf = <Item extends v.GenericSchema>(item: Item, countMax = MEMBERS_MAX) => v.pipe(v.array(item), v.maxLength(countMax))
+const fewOf = <Item extends v.GenericSchema>(item: Item, countMax = MEMBERS_MAX) =>
+  v.pipe(v.array(item), v.maxLength(countMax))
 /** A node that is down, or has just started, tells no figures or words in their place. */
-const figure = v.fallback(v.optional(v.pipe(v.union([v.number(), v.bigint()]), v.toNumber(), v.finite(), v.minValue(0))), undefined)
+const figure = v.fallback(
+  v.optional(v.pipe(v.union([v.number(), v.bigint()]), v.toNumber(), v.finite(), v.minValue(0))),
+  undefined,
+)
 const flag = v.fallback(v.optional(v.boolean(), false), false)
 const word = v.fallback(v.optional(name), undefined)
-const nodeOrNone = v.pipe(v.nullish(name, ''), v.transform((each) => each || null))
+const nodeOrNone = v.pipe(
+  v.nullish(name, ''),
+  v.transform((each) => each || null),
+)
 /** Some versions write an empty list as ''. */
 const nodeNames = v.fallback(v.optional(fewOf(nodeName), []), [])
 /** Undefined if the page does not have it. An empty one may be written as a list. */
-const definition = v.optional(v.fallback(v.object({ overflow: word, 'max-length': figure, 'max-length-bytes': figure }), {}))
+const definition = v.optional(
+  v.fallback(v.object({ overflow: word, 'max-length': figure, 'max-length-bytes': figure }), {}),
+)
 
 const node = v.object({
-  name: nodeName, running: v.boolean(), being_drained: flag, partitions: v.optional(fewOf(name), []),
-  mem_used: figure, mem_limit: figure, disk_free: figure, disk_free_limit: figure, fd_used: figure, fd_total: figure, proc_used: figure,
+  name: nodeName,
+  running: v.boolean(),
+  being_drained: flag,
+  partitions: v.optional(fewOf(name), []),
+  mem_used: figure,
+  mem_limit: figure,
+  disk_free: figure,
+  disk_free_limit: figure,
+  fd_used: figure,
+  fd_total: figure,
+  proc_used: figure,
   connection_created_details: v.fallback(v.object({ rate: figure }), {}),
 })
 const listener = v.object({
-  node: nodeName, protocol: name, port: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(65_535)),
-  ip_address: word, socket_opts: v.fallback(v.object({ ip: v.optional(name) }), {}),
+  node: nodeName,
+  protocol: name,
+  port: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(65_535)),
+  ip_address: word,
+  socket_opts: v.fallback(v.object({ ip: v.optional(name) }), {}),
 })
 const queue = v.object({
-  name, vhost: name, type: v.nullish(name), state: word, node: nodeOrNone, leader: nodeOrNone, members: v.nullish(fewOf(nodeName), []), online: v.nullish(fewOf(name), []),
-  durable: flag, exclusive: flag, auto_delete: flag, slave_nodes: nodeNames, synchronised_slave_nodes: nodeNames, policy: word, effective_policy_definition: definition,
-  arguments: v.fallback(v.optional(v.object({ 'x-overflow': word, 'x-max-length': figure, 'x-max-length-bytes': figure }), {}), {}),
+  name,
+  vhost: name,
+  type: v.nullish(name),
+  state: word,
+  node: nodeOrNone,
+  leader: nodeOrNone,
+  members: v.nullish(fewOf(nodeName), []),
+  online: v.nullish(fewOf(name), []),
+  durable: flag,
+  exclusive: flag,
+  auto_delete: flag,
+  slave_nodes: nodeNames,
+  synchronised_slave_nodes: nodeNames,
+  policy: word,
+  effective_policy_definition: definition,
+  arguments: v.fallback(
+    v.optional(v.object({ 'x-overflow': word, 'x-max-length': figure, 'x-max-length-bytes': figure }), {}),
+    {},
+  ),
 })
 const statistics = v.object({
-  name, vhost: name, members: nodeNames, online: nodeNames, effective_policy_definition: definition, messages_ready: figure, message_bytes_ready: figure,
+  name,
+  vhost: name,
+  members: nodeNames,
+  online: nodeNames,
+  effective_policy_definition: definition,
+  messages_ready: figure,
+  message_bytes_ready: figure,
 })
 
 export const SCHEMAS = {
-  overview: v.object({ node: v.optional(nodeName), rabbitmq_version: name, cluster_name: word, object_totals: v.fallback(v.object({ queues: figure }), {}) }),
+  overview: v.object({
+    node: v.optional(nodeName),
+    rabbitmq_version: name,
+    cluster_name: word,
+    object_totals: v.fallback(v.object({ queues: figure }), {}),
+  }),
   /** Before 3.9 the tags are one text. */
-  user: v.object({ tags: v.union([v.array(v.string()), v.pipe(v.string(), v.transform((tags) => tags.split(',')))]) }),
+  user: v.object({
+    tags: v.union([
+      v.array(v.string()),
+      v.pipe(
+        v.string(),
+        v.transform((tags) => tags.split(',')),
+      ),
+    ]),
+  }),
   exchanges: v.object({ total_count: v.number() }),
   alarms: v.object({ alarms: v.optional(fewOf(v.object({ resource: name, node: word }), 4 * MEMBERS_MAX), []) }),
   stoppedVhosts: v.object({ 'virtual-hosts': v.optional(v.array(name), []) }),
@@ -103,7 +162,8 @@ export interface QueueList {
 const isReplicated = ({ type }: Listed): boolean => type === 'quorum' || type === 'stream'
 
 /** Other classic queues end with their connection or node, and their clients declare them again. */
-const isLasting = (queue: Listed): boolean => queue.durable && !queue.exclusive && (!queue.auto_delete || queue.state === 'down')
+const isLasting = (queue: Listed): boolean =>
+  queue.durable && !queue.exclusive && (!queue.auto_delete || queue.state === 'down')
 
 /** Before 3.13 the list has only the leader of a stream. */
 function withMembers(queue: Listed): Listed {
@@ -114,10 +174,12 @@ function withMembers(queue: Listed): Listed {
 
 export function queueListOf(all: Told<'queues'>): QueueList {
   const wanted = [...all.filter(isReplicated), ...all.filter((queue) => queue.type === 'classic' && isLasting(queue))]
-    .map(withMembers).filter(({ members }) => members.length > 0)
+    .map(withMembers)
+    .filter(({ members }) => members.length > 0)
   const taken = new Set<string>([KHEPRI])
   return {
-    count: all.length, leftOut: Math.max(0, wanted.length - QUEUES_MAX),
+    count: all.length,
+    leftOut: Math.max(0, wanted.length - QUEUES_MAX),
     watched: wanted.slice(0, QUEUES_MAX).map((each) => {
       const usual = each.vhost === '/' ? each.name : `${each.vhost}/${each.name}`
       // Both kinds of names may hold a slash.

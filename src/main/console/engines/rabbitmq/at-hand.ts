@@ -1,6 +1,11 @@
 import type { AtHand } from '../at-hand'
 
 export const AT_HAND: AtHand = {
-  traces: { programs: ['beam.smp', 'beam'], command: /rabbit/, files: ['/etc/rabbitmq/*.conf', '/etc/rabbitmq/conf.d/*.conf'], port: /^\s*management\.(?:tcp|ssl|listener)\.port\s*=\s*(\d+)/ },
+  traces: {
+    programs: ['beam.smp', 'beam'],
+    command: /rabbit/,
+    files: ['/etc/rabbitmq/*.conf', '/etc/rabbitmq/conf.d/*.conf'],
+    port: /^\s*management\.(?:tcp|ssl|listener)\.port\s*=\s*(\d+)/,
+  },
   applicationSchemes: ['amqp', 'amqps'],
 }

@@ -1,7 +1,10 @@
 /** The page of a node's Prometheus port. Pure. */
 import { NAME_CHARACTERS_MAX, QUEUES_MAX, type Queue } from './answers'
 
-/** What the member of one queue on this node reports of itself. Before 4.2 it is up to 5 s old; from 4.2 it outlasts a stopped member. */
+/**
+ * What the member of one queue on this node reports of itself. Before 4.2 it is up to 5 s old; from 4.2 it outlasts a
+ * stopped member.
+ */
 export interface Gauges {
   term?: bigint
   committed?: bigint
@@ -27,13 +30,27 @@ export interface GaugePage {
 }
 
 const FIELDS: Readonly<Record<string, Exclude<keyof Gauges, 'isStopped'>>> = {
-  raft_term_total: 'term', raft_log_commit_index: 'committed', raft_log_last_applied_index: 'applied', raft_log_last_written_index: 'written',
+  raft_term_total: 'term',
+  raft_log_commit_index: 'committed',
+  raft_log_last_applied_index: 'applied',
+  raft_log_last_written_index: 'written',
   // The names from 4.2.
-  raft_term: 'term', raft_commit_index: 'committed', raft_last_applied: 'applied', raft_last_written_index: 'written',
-  queue_messages: 'messages', queue_messages_ready: 'ready', queue_messages_unacked: 'unacknowledged',
+  raft_term: 'term',
+  raft_commit_index: 'committed',
+  raft_last_applied: 'applied',
+  raft_last_written_index: 'written',
+  queue_messages: 'messages',
+  queue_messages_ready: 'ready',
+  queue_messages_unacked: 'unacknowledged',
 }
-/** RabbitMQ 3.10 does not escape quotes in labels, so no parser of the format can read these lines. The labels are compared as text. */
-const GAUGE_LINE = new RegExp(`^rabbitmq_detailed_(${Object.keys(FIELDS).join('|')})\\{(.{1,1100})\\} (\\d{1,20})(\\.\\d{1,20}(?:e\\+?1?\\d)?)?$`, 'gm')
+/**
+ * RabbitMQ 3.10 does not escape quotes in labels, so no parser of the format can read these lines. The labels are
+ * compared as text.
+ */
+const GAUGE_LINE = new RegExp(
+  `^rabbitmq_detailed_(${Object.keys(FIELDS).join('|')})\\{(.{1,1100})\\} (\\d{1,20})(\\.\\d{1,20}(?:e\\+?1?\\d)?)?$`,
+  'gm',
+)
 const STOPPED_LINE = /^rabbitmq_detailed_queue_info\{(.{1,1100}),queue_type="\w{1,64}",membership="undefined"\}/gm
 const QUEUE_FIRST = /^(queue=".*"),(vhost=".*")$/
 
@@ -56,12 +73,16 @@ export function gaugePageOf(text: string): GaugePage {
   }
   for (const [, labels = ''] of text.matchAll(STOPPED_LINE)) gaugesAt(labels).isStopped = true
   const identity = /^rabbitmq_identity_info\{.{0,2000}/m.exec(text)?.[0] ?? ''
-  const label = (key: string): string | null => new RegExp(`[{,]${key}="([^"]{1,${NAME_CHARACTERS_MAX}})"`).exec(identity)?.[1] ?? null
-  const khepri = byLabels.get('module="rabbit_khepri",ra_system="coordination"') ?? byLabels.get('ra_system="coordination",module="rabbit_khepri"')
+  const label = (key: string): string | null =>
+    new RegExp(`[{,]${key}="([^"]{1,${NAME_CHARACTERS_MAX}})"`).exec(identity)?.[1] ?? null
+  const khepri =
+    byLabels.get('module="rabbit_khepri",ra_system="coordination"') ??
+    byLabels.get('ra_system="coordination",module="rabbit_khepri"')
   return { node: label('rabbitmq_node'), clusterId: label('rabbitmq_cluster_permanent_id'), byLabels, khepri, totals }
 }
 
 const escaped = (text: string): string => text.replace(/["\\]/g, '\\$&')
 
 export const gaugesOf = ({ byLabels }: GaugePage, of: Queue): Gauges | undefined =>
-  byLabels.get(`vhost="${of.vhost}",queue="${of.name}"`) ?? byLabels.get(`vhost="${escaped(of.vhost)}",queue="${escaped(of.name)}"`)
+  byLabels.get(`vhost="${of.vhost}",queue="${of.name}"`) ??
+  byLabels.get(`vhost="${escaped(of.vhost)}",queue="${escaped(of.name)}"`)

@@ -3,23 +3,45 @@ import type { Queue, Statistics } from './answers'
 import type { Gauges } from './gauges'
 
 /** Null if the queue drops old messages instead, or has no limit. */
-function limitsOf(queue: Queue, policy: Queue['effective_policy_definition'] = {}): { readonly messages: number; readonly bytes: number } | null {
-  const { type, arguments: { 'x-overflow': overflow, 'x-max-length': messages = Infinity, 'x-max-length-bytes': bytes = Infinity } } = queue
+function limitsOf(
+  queue: Queue,
+  policy: Queue['effective_policy_definition'] = {},
+): { readonly messages: number; readonly bytes: number } | null {
+  const {
+    type,
+    arguments: { 'x-overflow': overflow, 'x-max-length': messages = Infinity, 'x-max-length-bytes': bytes = Infinity },
+  } = queue
   // A quorum queue prefers its policy to its arguments, and does not know reject-publish-dlx.
-  const rejects = type === 'quorum' ? (policy.overflow ?? overflow) === 'reject-publish' : type === 'classic' && (overflow ?? policy.overflow)?.startsWith('reject-publish') === true
-  return rejects ? { messages: Math.min(messages, policy['max-length'] ?? Infinity), bytes: Math.min(bytes, policy['max-length-bytes'] ?? Infinity) } : null
+  const rejects =
+    type === 'quorum'
+      ? (policy.overflow ?? overflow) === 'reject-publish'
+      : type === 'classic' && (overflow ?? policy.overflow)?.startsWith('reject-publish') === true
+  return rejects
+    ? {
+        messages: Math.min(messages, policy['max-length'] ?? Infinity),
+        bytes: Math.min(bytes, policy['max-length-bytes'] ?? Infinity),
+      }
+    : null
 }
 
-/** The list never has the length of a queue. In older versions it also lacks the definition of a policy, and the members of a stream. */
-export const needsStatistics = (queue: Queue): boolean => (queue.type === 'stream'
-  ? queue.members.length === 1
-  : limitsOf(queue, queue.effective_policy_definition) !== null || (Boolean(queue.policy) && queue.effective_policy_definition === undefined))
+/**
+ * The list never has the length of a queue. In older versions it also lacks the definition of a policy, and the members
+ * of a stream.
+ */
+export const needsStatistics = (queue: Queue): boolean =>
+  queue.type === 'stream'
+    ? queue.members.length === 1
+    : limitsOf(queue, queue.effective_policy_definition) !== null ||
+      (Boolean(queue.policy) && queue.effective_policy_definition === undefined)
 
 export function isFull(queue: Queue, statistics: Statistics | undefined, { ready }: Gauges): boolean {
   const limits = limitsOf(queue, queue.effective_policy_definition ?? statistics?.effective_policy_definition)
   const messages = Number(ready ?? statistics?.messages_ready)
   if (limits === null) return false
   const bytes = messages > 0 ? (statistics?.message_bytes_ready ?? 0) : 0
-  // A quorum queue takes the message that exceeds its limit. A classic queue rejects it; it is taken to be of the average size.
-  return queue.type === 'quorum' ? messages > limits.messages || bytes > limits.bytes : messages >= limits.messages || bytes + bytes / messages > limits.bytes
+  // A quorum queue takes the message that exceeds its limit. A classic queue rejects it; it is taken to be of the
+  // average size.
+  return queue.type === 'quorum'
+    ? messages > limits.messages || bytes > limits.bytes
+    : messages >= limits.messages || bytes + bytes / messages > limits.bytes
 }

@@ -25,7 +25,8 @@ const changesOf = (info: Fields): number => numberOf(info, 'rdb_changes_since_la
 
 /** Some clients are blocked without a timeout, and on no key. Before 7.2 they look like those in BLPOP. */
 export const hasPostponedClients = (info: Fields): boolean =>
-  info.get('total_blocking_keys') === '0' && numberOf(info, 'blocked_clients') > numberOf(info, 'clients_in_timeout_table')
+  info.get('total_blocking_keys') === '0' &&
+  numberOf(info, 'blocked_clients') > numberOf(info, 'clients_in_timeout_table')
 
 /** An outcome is void once the role or `cause`, the field that decides on the error, has changed. */
 function createOutcome(code: string, cause: string): (before: Fields, info: Fields, atMs: number) => Outcome {
@@ -51,13 +52,24 @@ export function createActivity(): (info: Fields, atMs?: number) => Activity {
   return (info, atMs = performance.now()) => {
     const before = last
     last = info
-    if (!hasPostponedClients(before) || !hasPostponedClients(info) || changesOf(info) !== changesOf(before)) movedAtMs = atMs
+    if (!hasPostponedClients(before) || !hasPostponedClients(info) || changesOf(info) !== changesOf(before))
+      movedAtMs = atMs
     return {
-      rates: ratesOf({
-        errors: numberOf(info, 'total_error_replies'), evictions: numberOf(info, 'evicted_keys'),
-        hits: numberOf(info, 'keyspace_hits'), misses: numberOf(info, 'keyspace_misses'), offset: numberOf(info, 'master_repl_offset'),
-      }, atMs),
-      outcomes: { OOM: memory(before, info, atMs), MISCONF: disk(before, info, atMs), NOREPLICAS: replicas(before, info, atMs) },
+      rates: ratesOf(
+        {
+          errors: numberOf(info, 'total_error_replies'),
+          evictions: numberOf(info, 'evicted_keys'),
+          hits: numberOf(info, 'keyspace_hits'),
+          misses: numberOf(info, 'keyspace_misses'),
+          offset: numberOf(info, 'master_repl_offset'),
+        },
+        atMs,
+      ),
+      outcomes: {
+        OOM: memory(before, info, atMs),
+        MISCONF: disk(before, info, atMs),
+        NOREPLICAS: replicas(before, info, atMs),
+      },
       isStalled: atMs - movedAtMs >= STALL_MS,
     }
   }

@@ -11,7 +11,17 @@ export const AT_HAND: AtHand = {
   tool: {
     programs: ['redis-cli', 'valkey-cli'],
     flags: {
-      '-h': 'host', '-p': 'port', '-u': 'address', '-a': 'password', '--pass': 'password', '--user': 'user', '--cacert': 'ca', '--cert': 'certificate', '--key': 'key', '--sni': 'serverName', '-n': 'unused',
+      '-h': 'host',
+      '-p': 'port',
+      '-u': 'address',
+      '-a': 'password',
+      '--pass': 'password',
+      '--user': 'user',
+      '--cacert': 'ca',
+      '--cert': 'certificate',
+      '--key': 'key',
+      '--sni': 'serverName',
+      '-n': 'unused',
     },
     switches: { '--tls': 'tls', '--insecure': 'insecure' },
     variables: { REDISCLI_AUTH: 'password', VALKEYCLI_AUTH: 'password' },

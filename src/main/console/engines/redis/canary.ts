@@ -20,10 +20,14 @@ export const openCanary: NonNullable<Driver['openCanary']> = async ({ endpoint }
   return {
     async write() {
       line.beginRound()
-      const refusal = await refusalOf(connection.call('set', CANARY.key, String(Date.now()), 'ex', String(EXPIRY_SECONDS)))
+      const refusal = await refusalOf(
+        connection.call('set', CANARY.key, String(Date.now()), 'ex', String(EXPIRY_SECONDS)),
+      )
       if (refusal !== null && !REFUSALS.includes(refusal.code)) throw new TroubleError(troubleOf(line, refusal))
       return refusal && wordsOf(access, refusal)
     },
-    close: () => { line.close() },
+    close: () => {
+      line.close()
+    },
   }
 }

@@ -4,7 +4,22 @@ import { present } from '../../../../core/base'
 import { draftOfAddress, splitAddress } from '../address'
 import { REDIS } from './description'
 import {
-  at, attached, changed, hangs, HEARD, OTHER_REPLICA, PRIMARY, REPLICA, REPLICAS, replication, SENTINEL, sentinel, server, VALKEY, WATCHED, withSentinels,
+  at,
+  attached,
+  changed,
+  hangs,
+  HEARD,
+  OTHER_REPLICA,
+  PRIMARY,
+  REPLICA,
+  REPLICAS,
+  replication,
+  SENTINEL,
+  sentinel,
+  server,
+  VALKEY,
+  WATCHED,
+  withSentinels,
 } from './recorded.fixture'
 
 type Changes = Record<string, string>
@@ -30,13 +45,33 @@ async function after(...polls: readonly Changes[]) {
 describe('writes', () => {
   test.each<[string, Changes[], string, string?]>([
     ['full', [FULL], 'refused', 'redis.out-of-memory'],
-    ['full, and no key expires', [{ ...FULL, maxmemory_policy: 'volatile-lru', db0: 'keys=9,expires=0' }], 'refused', 'redis.out-of-memory'],
-    ['full, and a key expires', [{ ...FULL, maxmemory_policy: 'volatile-lru', db0: 'keys=9,expires=1' }], 'accepted', 'redis.maxmemory'],
+    [
+      'full, and no key expires',
+      [{ ...FULL, maxmemory_policy: 'volatile-lru', db0: 'keys=9,expires=0' }],
+      'refused',
+      'redis.out-of-memory',
+    ],
+    [
+      'full, and a key expires',
+      [{ ...FULL, maxmemory_policy: 'volatile-lru', db0: 'keys=9,expires=1' }],
+      'accepted',
+      'redis.maxmemory',
+    ],
     ['a full cache', [{ ...FULL, maxmemory_policy: 'allkeys-lru', db0: 'keys=9,expires=0' }], 'accepted'],
-    ['a cache that is full without a key', [{ ...FULL, maxmemory_policy: 'allkeys-lru' }], 'refused', 'redis.out-of-memory'],
+    [
+      'a cache that is full without a key',
+      [{ ...FULL, maxmemory_policy: 'allkeys-lru' }],
+      'refused',
+      'redis.out-of-memory',
+    ],
     ['above maxmemory only by buffers', [{ ...FULL, mem_not_counted_for_evict: '900000' }], 'accepted'],
     ['a few bytes below maxmemory', [{ maxmemory: '1515000' }], 'unknown', 'redis.out-of-memory'],
-    ['a few bytes below maxmemory, with errors', [{ maxmemory: '1515000' }, { errorstat_OOM: 'count=1' }], 'refused', 'redis.out-of-memory'],
+    [
+      'a few bytes below maxmemory, with errors',
+      [{ maxmemory: '1515000' }, { errorstat_OOM: 'count=1' }],
+      'refused',
+      'redis.out-of-memory',
+    ],
     ['one value was too large', [{ maxmemory: '9000000' }, { errorstat_OOM: 'count=1' }], 'accepted'],
     ['a failed snapshot, and old errors', [{ errorstat_MISCONF: 'count=3' }, UNSAVED], 'unknown', 'redis.not-saved'],
     ['a failed snapshot, then errors', [UNSAVED, { errorstat_MISCONF: 'count=1' }], 'refused', 'redis.not-saved'],
@@ -49,7 +84,12 @@ describe('writes', () => {
     ['one replica is good', [ONE_GOOD], 'unknown', 'redis.min-replicas-unknown'],
     ['one replica is good, then writes', [ONE_GOOD, WRITTEN], 'accepted'],
     ['one replica is good, then errors', [ONE_GOOD, { errorstat_NOREPLICAS: 'count=1' }], 'refused', 'quorum-lost'],
-    ['Valkey is paused', [{ ...VALKEY, paused_actions: 'write', paused_reason: 'client_pause' }], 'refused', 'redis.paused'],
+    [
+      'Valkey is paused',
+      [{ ...VALKEY, paused_actions: 'write', paused_reason: 'client_pause' }],
+      'refused',
+      'redis.paused',
+    ],
     ['Valkey is not paused, and clients wait', [{ ...VALKEY, ...BLOCKED }, {}], 'accepted'],
     ['clients wait on no key', [BLOCKED, {}], 'unknown', 'redis.writes-stalled'],
     ['clients wait, and others write', [BLOCKED, WRITTEN], 'accepted'],
@@ -63,13 +103,17 @@ describe('writes', () => {
 
   test('a full primary is critical, with its reason', async () => {
     expect(await after(FULL)).toMatchObject({
-      text: expect.stringMatching(/^Writes have stopped\..* has reached maxmemory.*noeviction/) as string, derivation: { need: 'needs-you' },
+      text: expect.stringMatching(/^Writes have stopped\..* has reached maxmemory.*noeviction/) as string,
+      derivation: { need: 'needs-you' },
     })
   })
 
   test('an error that does not recur is no evidence for ever', async () => {
     const { look } = await after(UNSAVED, { errorstat_MISCONF: 'count=1' })
-    expect([(await look(20_000)).derivation.writes, (await look(20_000)).derivation.writes]).toEqual(['refused', 'unknown'])
+    expect([(await look(20_000)).derivation.writes, (await look(20_000)).derivation.writes]).toEqual([
+      'refused',
+      'unknown',
+    ])
   })
 
   test('an old primary that cannot save is no split brain', async () => {
@@ -78,9 +122,25 @@ describe('writes', () => {
     await look()
     const hellos = HEARD.map((hello) => ({ ...hello, primary: at(27_002), epoch: 1n }))
     const replicas = [changed(WATCHED, { flags: 's_down,slave' }), ...REPLICAS.slice(1)]
-    for (const index of [0, 1, 2]) plays.set(at(27_011 + index), sentinel(index, { primary: changed(present(REPLICAS[0], 'recorded'), { name: 'shop', 'role-reported': 'master', 'config-epoch': '1' }), replicas }))
-    plays.set(at(27_001), server(changed(PRIMARY, { ...UNSAVED, slave0: '', slave1: '' }), hellos, { isPingRefused: true }))
-    plays.set(at(27_002), server(changed(REPLICA, { role: 'master' }), hellos)).set(at(27_003), server(changed(OTHER_REPLICA, { master_port: '27002' }), hellos))
+    for (const index of [0, 1, 2])
+      plays.set(
+        at(27_011 + index),
+        sentinel(index, {
+          primary: changed(present(REPLICAS[0], 'recorded'), {
+            name: 'shop',
+            'role-reported': 'master',
+            'config-epoch': '1',
+          }),
+          replicas,
+        }),
+      )
+    plays.set(
+      at(27_001),
+      server(changed(PRIMARY, { ...UNSAVED, slave0: '', slave1: '' }), hellos, { isPingRefused: true }),
+    )
+    plays
+      .set(at(27_002), server(changed(REPLICA, { role: 'master' }), hellos))
+      .set(at(27_003), server(changed(OTHER_REPLICA, { master_port: '27002' }), hellos))
     const seen = await look()
     expect(seen.text).toMatch(/^Writes go on\. 127.0.0.1:27002 leads/)
     expect(seen.codes).not.toContain('two-primaries')
@@ -95,45 +155,79 @@ describe('the margin', () => {
     [{ master_link_status: 'down', master_sync_in_progress: '1' }, at(27_002), ['standby-astray']],
   ])('a replica with %j does not count', async (changes, words, codes) => {
     const seen = await attached(at(27_011), withSentinels().set(at(27_002), server(changed(REPLICA, changes), HEARD)))()
-    expect(seen).toMatchObject({ derivation: { writes: 'accepted', margin: { canLose: 1 } }, text: expect.stringContaining(words) as string })
+    expect(seen).toMatchObject({
+      derivation: { writes: 'accepted', margin: { canLose: 1 } },
+      text: expect.stringContaining(words) as string,
+    })
     expect(seen.codes).toEqual(codes)
   })
 
   test('a replica that has not acknowledged for long does not count', async () => {
-    expect((await after({ slave1: 'ip=127.0.0.1,port=27003,state=online,offset=803,lag=11' })).derivation.margin.canLose).toBe(1)
+    expect(
+      (await after({ slave1: 'ip=127.0.0.1,port=27003,state=online,offset=803,lag=11' })).derivation.margin.canLose,
+    ).toBe(1)
   })
 
-  test.each([[withSentinels, HEARD, 0], [replication, [], 2]])('priority 0 and a chain count only against Sentinel (%#)', async (layout, hellos, canLose) => {
-    const plays = layout().set(at(27_001), server(changed(PRIMARY, { slave1: '' }), hellos))
-      .set(at(27_002), server(changed(REPLICA, { slave_priority: '0', slave0: 'ip=127.0.0.1,port=27003,state=online,offset=101630,lag=0' }), hellos))
+  test.each([
+    [withSentinels, HEARD, 0],
+    [replication, [], 2],
+  ])('priority 0 and a chain count only against Sentinel (%#)', async (layout, hellos, canLose) => {
+    const plays = layout()
+      .set(at(27_001), server(changed(PRIMARY, { slave1: '' }), hellos))
+      .set(
+        at(27_002),
+        server(
+          changed(REPLICA, { slave_priority: '0', slave0: 'ip=127.0.0.1,port=27003,state=online,offset=101630,lag=0' }),
+          hellos,
+        ),
+      )
       .set(at(27_003), server(changed(OTHER_REPLICA, { master_port: '27002' }), hellos))
     expect(await attached(at(27_001), plays)()).toMatchObject({ codes: [], derivation: { margin: { canLose } } })
   })
 
   test('a replica that the sentinels do not reach does not count', async () => {
     const replicas = REPLICAS.map((each, index) => (index === 0 ? changed(each, { flags: 's_down,slave' }) : each))
-    expect(await attached(at(27_011), withSentinels({ replicas }))()).toMatchObject({ codes: ['redis.seen-as-down'], derivation: { margin: { canLose: 1 } } })
+    expect(await attached(at(27_011), withSentinels({ replicas }))()).toMatchObject({
+      codes: ['redis.seen-as-down'],
+      derivation: { margin: { canLose: 1 } },
+    })
   })
 
   test('two sentinels in TILT mode allow no failover', async () => {
     const plays = withSentinels()
-    for (const index of [0, 1]) plays.set(at(27_011 + index), (asked) => sentinel(index)(() => asked(changed(SENTINEL, { sentinel_tilt: '1' }))))
-    expect((await attached(at(27_011), plays)()).derivation).toMatchObject({ writes: 'accepted', margin: { canLose: 0 } })
+    for (const index of [0, 1])
+      plays.set(at(27_011 + index), (asked) => sentinel(index)(() => asked(changed(SENTINEL, { sentinel_tilt: '1' }))))
+    expect((await attached(at(27_011), plays)()).derivation).toMatchObject({
+      writes: 'accepted',
+      margin: { canLose: 0 },
+    })
   })
 
   test('a writable replica counts, and is named', async () => {
-    const seen = await attached(at(27_001), replication().set(at(27_002), server(changed(REPLICA, { slave_read_only: '0' }))))()
-    expect([seen.derivation.need, seen.text]).toEqual(['well', expect.stringMatching(/can lose 2.* 127.0.0.1:27002 is a writable replica\.$/)])
+    const seen = await attached(
+      at(27_001),
+      replication().set(at(27_002), server(changed(REPLICA, { slave_read_only: '0' }))),
+    )()
+    expect([seen.derivation.need, seen.text]).toEqual([
+      'well',
+      expect.stringMatching(/can lose 2.* 127.0.0.1:27002 is a writable replica\.$/),
+    ])
   })
 })
 
 describe('a primary that times out', () => {
-  test.each([['400', 'unknown'], ['5000', 'refused']])('and has answered the sentinels %s ms ago: %s', async (ago, writes) => {
+  test.each([
+    ['400', 'unknown'],
+    ['5000', 'refused'],
+  ])('and has answered the sentinels %s ms ago: %s', async (ago, writes) => {
     const plays = withSentinels({ primary: changed(WATCHED, { 'last-ping-reply': ago }) }).set(at(27_001), hangs)
     expect((await attached(at(27_011), plays)()).derivation.writes).toBe(writes)
   })
 
-  test.each([['9', 'unknown'], ['14', 'refused']])('and has pinged a replica %s s ago: %s', async (ago, writes) => {
+  test.each([
+    ['9', 'unknown'],
+    ['14', 'refused'],
+  ])('and has pinged a replica %s s ago: %s', async (ago, writes) => {
     const plays = replication()
     const look = attached(at(27_001), plays)
     await look()
@@ -145,30 +239,65 @@ describe('a primary that times out', () => {
 test('Valkey has its own name, version and schemes', async () => {
   const plays = new Map([[at(27_001), server(changed(PRIMARY, { ...VALKEY, slave0: '', slave1: '' }))]])
   const seen = await attached(at(27_001), plays)()
-  expect([seen.label, seen.said(27_001)?.version, seen.said(27_001)?.clientAddress]).toEqual(['Valkey 9.1.0', '9.1.0', at(27_001)])
-  const read = (text: string) => draftOfAddress(present(splitAddress(text, [REDIS])?.engine ?? undefined, text), present(splitAddress(text, [REDIS]) ?? undefined, text))
+  expect([seen.label, seen.said(27_001)?.version, seen.said(27_001)?.clientAddress]).toEqual([
+    'Valkey 9.1.0',
+    '9.1.0',
+    at(27_001),
+  ])
+  const read = (text: string) =>
+    draftOfAddress(
+      present(splitAddress(text, [REDIS])?.engine ?? undefined, text),
+      present(splitAddress(text, [REDIS]) ?? undefined, text),
+    )
   expect([read('valkey://cache'), read('valkeys://cache')]).toEqual([read('redis://cache'), read('rediss://cache')])
 })
 
 test('a promoted replica reports the last byte of its former primary', async () => {
   const lineage = 'b'.repeat(40)
-  expect((await after({ master_replid2: '0'.repeat(40), second_repl_offset: '-1' })).group(27_001)?.forkedAt).toBeUndefined()
-  expect((await after({ master_replid2: lineage, second_repl_offset: '804' })).group(27_001)?.forkedAt).toEqual({ unit: 'bytes', lineage, value: 803n })
+  expect(
+    (await after({ master_replid2: '0'.repeat(40), second_repl_offset: '-1' })).group(27_001)?.forkedAt,
+  ).toBeUndefined()
+  expect((await after({ master_replid2: lineage, second_repl_offset: '804' })).group(27_001)?.forkedAt).toEqual({
+    unit: 'bytes',
+    lineage,
+    value: 803n,
+  })
 })
 
-test.each([['master,failover_in_progress,force_failover', true], ['o_down,master,failover_in_progress', undefined]])('a failover with the flags %s', async (flags, isPlanned) => {
-  expect((await attached(at(27_011), withSentinels({ primary: changed(WATCHED, { flags }) }))()).said(27_011)?.isSwitchingOver).toBe(isPlanned)
+test.each([
+  ['master,failover_in_progress,force_failover', true],
+  ['o_down,master,failover_in_progress', undefined],
+])('a failover with the flags %s', async (flags, isPlanned) => {
+  expect(
+    (await attached(at(27_011), withSentinels({ primary: changed(WATCHED, { flags }) }))()).said(27_011)
+      ?.isSwitchingOver,
+  ).toBe(isPlanned)
 })
 
 test('a primary reports each declared metric', async () => {
   const counters = (count: number): Changes => ({
-    total_error_replies: String(count), evicted_keys: String(2 * count), keyspace_hits: String(3 * count), keyspace_misses: String(count),
-    master_repl_offset: String(101_630 + 100 * count), blocked_clients: '1', maxmemory: '3028896', db0: 'keys=12345,expires=1',
+    total_error_replies: String(count),
+    evicted_keys: String(2 * count),
+    keyspace_hits: String(3 * count),
+    keyspace_misses: String(count),
+    master_repl_offset: String(101_630 + 100 * count),
+    blocked_clients: '1',
+    maxmemory: '3028896',
+    db0: 'keys=12345,expires=1',
   })
   const { metrics } = present((await after(counters(0), counters(10))).said(27_001), 'it answers')
   expect(metrics).toEqual({
-    'redis.errors': 5, 'redis.evictions': 10, 'redis.hit-ratio': 0.75, 'redis.replication-rate': 500, 'redis.keys': 12_345,
-    'redis.used-memory': 1_510_000, 'redis.maxmemory-used': 0.5, 'redis.maxclients-used': 0.0007, 'redis.blocked-clients': 1,
+    'redis.errors': 5,
+    'redis.evictions': 10,
+    'redis.hit-ratio': 0.75,
+    'redis.replication-rate': 500,
+    'redis.keys': 12_345,
+    'redis.used-memory': 1_510_000,
+    'redis.maxmemory-used': 0.5,
+    'redis.maxclients-used': 0.0007,
+    'redis.blocked-clients': 1,
   })
-  expect(REDIS.metrics?.flatMap((each) => (typeof each === 'string' ? [] : [each.name])).sort()).toEqual(Object.keys(metrics ?? {}).sort())
+  expect(REDIS.metrics?.flatMap((each) => (typeof each === 'string' ? [] : [each.name])).sort()).toEqual(
+    Object.keys(metrics ?? {}).sort(),
+  )
 })

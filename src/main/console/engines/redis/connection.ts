@@ -11,7 +11,10 @@ const LINE_BYTES_MAX = 4_096
 /** The first line of a value in RESP2, or its beginning. */
 const HEAD = /^([+\-:][^\r]*|[$*](-1|\d{1,9})|[$*]-?$)(\r\n?)?$/
 
-/** Returns a check for the bytes of one connection, in their order. It throws at what is not RESP2, or announces too much. */
+/**
+ * Returns a check for the bytes of one connection, in their order. It throws at what is not RESP2, or announces too
+ * much.
+ */
 function framing(): (part: Buffer) => void {
   let [head, bodyBytes, owedItems] = ['', 0, 0]
   return (part) => {
@@ -47,10 +50,14 @@ export class Refusal extends Error {
 }
 
 /** Null if the command succeeds. */
-export const refusalOf = (reply: Promise<unknown>): Promise<Refusal | null> => reply.then(() => null, (error: unknown) => {
-  if (error instanceof Refusal) return error
-  throw error
-})
+export const refusalOf = (reply: Promise<unknown>): Promise<Refusal | null> =>
+  reply.then(
+    () => null,
+    (error: unknown) => {
+      if (error instanceof Refusal) return error
+      throw error
+    },
+  )
 
 export interface Connection {
   /** Rejects with a `Refusal` for an error reply. */
@@ -58,16 +65,25 @@ export interface Connection {
 }
 
 function clientOver(socket: Socket, fail: (error: unknown) => void): Redis {
-  const stream = new Duplex({ read: () => undefined, write: (part: Buffer, _encoding, done) => { socket.write(part, () => { done() }) } })
+  const stream = new Duplex({
+    read: () => undefined,
+    write: (part: Buffer, _encoding, done) => {
+      socket.write(part, () => {
+        done()
+      })
+    },
+  })
   const check = framing()
-  socket.on('data', (part: Buffer) => {
-    try {
-      check(part)
-      stream.push(part)
-    } catch (error) {
-      fail(error)
-    }
-  }).once('close', () => stream.destroy())
+  socket
+    .on('data', (part: Buffer) => {
+      try {
+        check(part)
+        stream.push(part)
+      } catch (error) {
+        fail(error)
+      }
+    })
+    .once('close', () => stream.destroy())
   class Connector extends AbstractConnector {
     constructor() {
       super(0)
@@ -75,7 +91,15 @@ function clientOver(socket: Socket, fail: (error: unknown) => void): Redis {
 
     override connect = async () => Object.assign(stream, { setKeepAlive: () => stream }) as unknown as Socket
   }
-  const client = new Redis({ Connector, protocol: 2, noDelay: false, retryStrategy: null, enableReadyCheck: false, disableClientInfo: true, maintNotifications: 'disabled' })
+  const client = new Redis({
+    Connector,
+    protocol: 2,
+    noDelay: false,
+    retryStrategy: null,
+    enableReadyCheck: false,
+    disableClientInfo: true,
+    maintNotifications: 'disabled',
+  })
   // A reply that nobody asked for can make ioredis throw, and its own `dispatch` turns that into an uncaught exception.
   const dispatch = (handle: () => void): void => {
     try {
@@ -84,7 +108,11 @@ function clientOver(socket: Socket, fail: (error: unknown) => void): Redis {
       fail(new Error('it sends what nobody asked for'))
     }
   }
-  return client.on('error', () => { fail(new Error('it sends what nobody asked for')) }).once('connect', () => Object.assign(Reflect.get(client, 'dataHandler') as object, { dispatch }))
+  return client
+    .on('error', () => {
+      fail(new Error('it sends what nobody asked for'))
+    })
+    .once('connect', () => Object.assign(Reflect.get(client, 'dataHandler') as object, { dispatch }))
 }
 
 /** The connection ends with the line. `onMessage` gets what is published to a pattern that it has subscribed to. */
@@ -96,11 +124,14 @@ export async function open(line: Line, onMessage: (message: string) => void): Pr
     socket.destroy()
   }
   await once(socket.on('error', fail), line.tlsOptions === null ? 'connect' : 'secureConnect')
-  const client = clientOver(socket, fail).on('pmessage', (_pattern: string, _channel: string, message: string) => { onMessage(message) })
+  const client = clientOver(socket, fail).on('pmessage', (_pattern: string, _channel: string, message: string) => {
+    onMessage(message)
+  })
   return {
-    call: (...command) => client.call(command[0], command.slice(1)).catch((error: unknown) => {
-      if (error instanceof Error && error.name === 'ReplyError') throw new Refusal(command, error.message)
-      throw failure instanceof Error ? failure : new Error('the connection ended before the answer did')
-    }),
+    call: (...command) =>
+      client.call(command[0], command.slice(1)).catch((error: unknown) => {
+        if (error instanceof Error && error.name === 'ReplyError') throw new Refusal(command, error.message)
+        throw failure instanceof Error ? failure : new Error('the connection ended before the answer did')
+      }),
   }
 }

@@ -1,4 +1,6 @@
-/** Redis tells nearly everything as names with texts. Pure. What throws here is told as an answer that cannot be read. */
+/**
+ * Redis tells nearly everything as names with texts. Pure. What throws here is told as an answer that cannot be read.
+ */
 import * as v from 'valibot'
 import { knownOr, type Measured } from '../../../../core/observation'
 import { endpointAt } from '../membership'
@@ -27,10 +29,15 @@ export function fieldsOf(text: string, between: string | RegExp = /\r?\n/, separ
 /** Of a list in which names and values take turns. */
 export function pairsOf(reply: unknown): Fields {
   const texts = v.parse(v.array(v.string('a text is missing'), 'a list is missing'), reply)
-  return new Map(texts.flatMap((name, at) => (at % 2 === 0 ? [[name, texts[at + 1]?.slice(0, VALUE_CHARACTERS_MAX) ?? ''] as const] : [])))
+  return new Map(
+    texts.flatMap((name, at) =>
+      at % 2 === 0 ? [[name, texts[at + 1]?.slice(0, VALUE_CHARACTERS_MAX) ?? ''] as const] : [],
+    ),
+  )
 }
 
-export const recordsOf = (reply: unknown): Fields[] => v.parse(v.array(v.unknown(), 'a list is missing'), reply).map(pairsOf)
+export const recordsOf = (reply: unknown): Fields[] =>
+  v.parse(v.array(v.unknown(), 'a list is missing'), reply).map(pairsOf)
 
 export function required(fields: Fields, name: string, pattern: RegExp): string {
   const value = fields.get(name) ?? ''
@@ -44,15 +51,18 @@ export const counterOf = (text = ''): Measured<bigint> => (COUNTER.test(text) ? 
 export const amountOf = (text = ''): Measured<number> => (COUNTER.test(text) ? Number(text) : NOT_REPORTED)
 
 /** For arithmetic. NaN fails every comparison, so a missing field proves nothing. */
-export const numberOf = (fields: Fields, name: string, otherwise = Number.NaN): number => knownOr(amountOf(fields.get(name)), otherwise)
+export const numberOf = (fields: Fields, name: string, otherwise = Number.NaN): number =>
+  knownOr(amountOf(fields.get(name)), otherwise)
 
 /** Null unless something can be connected to there. */
 export const addressOf = (host = '', port = ''): string | null =>
-  (/^[\w.:-]{1,253}$/.test(host) && /^[1-9]\d{0,4}$/.test(port) && Number(port) < 2 ** 16 ? endpointAt(host, port) : null)
+  /^[\w.:-]{1,253}$/.test(host) && /^[1-9]\d{0,4}$/.test(port) && Number(port) < 2 ** 16 ? endpointAt(host, port) : null
 
 /** The values of the fields whose name is `stem` and a number, such as slave0. */
 export const numbered = (fields: Fields, stem: string): string[] =>
-  [...fields.keys()].filter((name) => name.startsWith(stem) && COUNTER.test(name.slice(stem.length))).map((name) => fields.get(name) ?? '')
+  [...fields.keys()]
+    .filter((name) => name.startsWith(stem) && COUNTER.test(name.slice(stem.length)))
+    .map((name) => fields.get(name) ?? '')
 
 /** Those of `names` that are there, for `extras`. */
 export const picked = (fields: Fields, names: readonly string[]): Record<string, string> =>

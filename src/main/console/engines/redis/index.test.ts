@@ -15,13 +15,22 @@ const infoOf = (fields: Fields): string => bulk([...fields].map((pair) => pair.j
 async function play(replies: Readonly<Record<string, string>>, inPieces = false) {
   const commands: string[] = []
   const write = async (socket: Socket, reply: string): Promise<void> => {
-    for (const piece of inPieces ? reply : [reply]) await new Promise((resolve) => socket.write(piece, () => setImmediate(resolve)))
+    for (const piece of inPieces ? reply : [reply])
+      await new Promise((resolve) => socket.write(piece, () => setImmediate(resolve)))
   }
-  const server = createServer((socket) => socket.setNoDelay().on('error', () => undefined).on('data', (part) => {
-    const words = part.toString().split('\r\n').filter((line) => /^[^*$]/.test(line))
-    commands.push(words.join(' '))
-    void write(socket, replies[words.join(' ')] ?? replies[words[0] ?? ''] ?? '-ERR unknown command\r\n')
-  }))
+  const server = createServer((socket) =>
+    socket
+      .setNoDelay()
+      .on('error', () => undefined)
+      .on('data', (part) => {
+        const words = part
+          .toString()
+          .split('\r\n')
+          .filter((line) => /^[^*$]/.test(line))
+        commands.push(words.join(' '))
+        void write(socket, replies[words.join(' ')] ?? replies[words[0] ?? ''] ?? '-ERR unknown command\r\n')
+      }),
+  )
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void server.close())
   return { commands, endpoint: `127.0.0.1:${(server.address() as AddressInfo).port}` }
@@ -32,20 +41,36 @@ async function ask(replies: Readonly<Record<string, string>>, auth: Access['auth
   const member = connect(endpoint, { tls: null, auth, tunnel: null })
   onTestFinished(() => member.close())
   const outcome = await member.ask(PATIENCE_MS, [])
-  return { commands, outcome, member, said: outcome.ok ? outcome.answer.said : null, text: outcome.ok ? 'ok' : `${outcome.trouble.message} ${outcome.trouble.hint}` }
+  return {
+    commands,
+    outcome,
+    member,
+    said: outcome.ok ? outcome.answer.said : null,
+    text: outcome.ok ? 'ok' : `${outcome.trouble.message} ${outcome.trouble.hint}`,
+  }
 }
 
 test('a password without a user is sent as servers without ACLs take it, and the answer may come byte by byte', async () => {
-  const seen = await ask({ auth: '+OK\r\n', info: infoOf(changed(PRIMARY, { redis_version: '5.0.14', pubsub_channels: '0' })) }, { user: 'default', password: 'sesame' }, true)
+  const seen = await ask(
+    { auth: '+OK\r\n', info: infoOf(changed(PRIMARY, { redis_version: '5.0.14', pubsub_channels: '0' })) },
+    { user: 'default', password: 'sesame' },
+    true,
+  )
   expect(seen).toMatchObject({ text: 'ok', commands: ['auth sesame', 'info'] })
 })
 
 test('without a password nothing but questions is sent', async () => {
-  expect(await ask({ info: '-NOAUTH Authentication required.\r\n' })).toMatchObject({ commands: ['info'], text: expect.stringContaining('asks for a user and a password') as string })
+  expect(await ask({ info: '-NOAUTH Authentication required.\r\n' })).toMatchObject({
+    commands: ['info'],
+    text: expect.stringContaining('asks for a user and a password') as string,
+  })
 })
 
 test('an error that repeats the password is told without it', async () => {
-  const { text } = await ask({ auth: '+OK\r\n', info: "-ERR you said 'sesame'\r\n" }, { user: 'me', password: 'sesame' })
+  const { text } = await ask(
+    { auth: '+OK\r\n', info: "-ERR you said 'sesame'\r\n" },
+    { user: 'me', password: 'sesame' },
+  )
   expect(text).toContain("ERR you said '…'")
 })
 
@@ -54,7 +79,10 @@ const ALONE = changed(PRIMARY, { pubsub_channels: '0' })
 test.each([
   ['-MISCONF Redis is configured to save RDB snapshots\r\n', ['redis.not-saved', undefined, 'redis.not-saved']],
   ['+PONG\r\n', [undefined, undefined, 'redis.not-saved']],
-  ["-NOPERM this user has no permissions to run the 'ping' command\r\n", [undefined, 'redis.not-saved', 'redis.not-saved', 'redis.right-missing']],
+  [
+    "-NOPERM this user has no permissions to run the 'ping' command\r\n",
+    [undefined, 'redis.not-saved', 'redis.not-saved', 'redis.right-missing'],
+  ],
 ])('after a failed snapshot PING gets %j', async (ping, expected) => {
   const { said } = await ask({ info: infoOf(changed(ALONE, { rdb_last_bgsave_status: 'err' })), ping })
   const rules = said?.readings?.map(({ rule }) => rule).filter((rule) => rule !== 'redis.replica-silent') ?? []
@@ -62,16 +90,25 @@ test.each([
 })
 
 test.each([
-  ['master', { role: 'primary', writesRefused: 'redis.busy' }], ['replica', { role: 'replica', ineligible: [{ setting: 'BUSY' }] }],
+  ['master', { role: 'primary', writesRefused: 'redis.busy' }],
+  ['replica', { role: 'replica', ineligible: [{ setting: 'BUSY' }] }],
 ])('a busy %s is recognised by HELLO', async (role, group) => {
   const hello = `*10\r\n${['server', 'valkey', 'version', '9.1.0', 'mode', 'standalone', 'role', role, 'modules'].map(bulk).join('')}*0\r\n`
-  expect((await ask({ info: '-BUSY Valkey is busy running a script.\r\n', hello })).said).toMatchObject({ version: '9.1.0', groups: [group] })
+  expect((await ask({ info: '-BUSY Valkey is busy running a script.\r\n', hello })).said).toMatchObject({
+    version: '9.1.0',
+    groups: [group],
+  })
 })
 
-test.each([[1, undefined], [2, true]])('a primary is a replica at the next poll, with %i calls of FAILOVER after 1', async (calls, isPlanned) => {
+test.each([
+  [1, undefined],
+  [2, true],
+])('a primary is a replica at the next poll, with %i calls of FAILOVER after 1', async (calls, isPlanned) => {
   const repliesOf = (info: Fields, count: number) => ({
     info: infoOf(changed(info, { pubsub_channels: '0', master_failover_state: 'no-failover' })),
-    'info commandstats': bulk(`cmdstat_failover:calls=${count},usec=5,usec_per_call=5.00,rejected_calls=0,failed_calls=0`),
+    'info commandstats': bulk(
+      `cmdstat_failover:calls=${count},usec=5,usec_per_call=5.00,rejected_calls=0,failed_calls=0`,
+    ),
   })
   const replies = repliesOf(PRIMARY, 1)
   const { member, said } = await ask(replies)
@@ -81,8 +118,12 @@ test.each([[1, undefined], [2, true]])('a primary is a replica at the next poll,
 })
 
 test.each([
-  ['+OK', null], ['-OOM command not allowed', 'OOM command not allowed'], ['-CLUSTERDOWN The cluster is down', 'CLUSTERDOWN The cluster is down'],
-  ['-NOPERM no', 'thrown'], ["-READONLY You can't write against a read only replica.", 'thrown'], ['-MOVED 6534 127.0.0.1:1', 'thrown'],
+  ['+OK', null],
+  ['-OOM command not allowed', 'OOM command not allowed'],
+  ['-CLUSTERDOWN The cluster is down', 'CLUSTERDOWN The cluster is down'],
+  ['-NOPERM no', 'thrown'],
+  ["-READONLY You can't write against a read only replica.", 'thrown'],
+  ['-MOVED 6534 127.0.0.1:1', 'thrown'],
 ])('the canary gets %s', async (reply, outcome) => {
   const { endpoint } = await play({ set: `${reply}\r\n` })
   const canary = await openCanary({ endpoint, clientAddress: undefined }, { tls: null, auth: null, tunnel: null })

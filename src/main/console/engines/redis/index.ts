@@ -20,7 +20,9 @@ import { answerOfSentinel, answerOfServer, chosenPrimary } from './sentinel'
 import { failoverCount, manualFailoverCount, Switchovers } from './switchover'
 
 const OLDEST_MAJOR = 5
-/** Each refusal fills the ACL log of the server, so a command that is not needed is tried again only after this time. */
+/**
+ * Each refusal fills the ACL log of the server, so a command that is not needed is tried again only after this time.
+ */
 const REFUSED_RETRY_MS = 30_000
 /** A first look waits this long for a second INFO, if counters may settle a doubt about writes. */
 const SECOND_SAMPLE_MS = STALL_MS + 200
@@ -50,17 +52,24 @@ class RedisSession implements Session {
 
   async read(known: readonly KnownMember[]): Promise<Answer> {
     try {
-      const connection = (this.#connection ??= await logIn(this.#line, (message) => { this.#listener.hear(message) }))
+      const connection = (this.#connection ??= await logIn(this.#line, (message) => {
+        this.#listener.hear(message)
+      }))
       // A connection that listens takes no questions, so it listens between the rounds.
       if (this.#isListening) await connection.call('punsubscribe', HELLO_CHANNEL)
       this.#isListening = false
       this.#missing.clear()
-      const answer = await this.#ask(connection, known).catch((error: unknown) => this.#askIfBusy(connection, known, error))
+      const answer = await this.#ask(connection, known).catch((error: unknown) =>
+        this.#askIfBusy(connection, known, error),
+      )
       if (answer.said.isSwitchingOver) this.#switchovers.mark()
       const detail = grantOf(this.#line.access, [...this.#missing].join(' '))
       const lacks: Reading[] = this.#missing.size === 0 ? [] : [{ rule: 'redis.right-missing', about: null, detail }]
       const readings = [...(answer.said.readings ?? []), ...lacks]
-      return { ...answer, said: { ...answer.said, readings, ...(this.#switchovers.isRecent && { isSwitchingOver: true }) } }
+      return {
+        ...answer,
+        said: { ...answer.said, readings, ...(this.#switchovers.isRecent && { isSwitchingOver: true }) },
+      }
     } catch (error) {
       throw error instanceof Refusal ? new TroubleError(troubleOf(this.#line, error)) : error
     }
@@ -74,14 +83,26 @@ class RedisSession implements Session {
     const { endpoint, certificateEndsAtMs } = this.#line
     const timing = await timed(() => connection.call('info'))
     const info = fieldsOf(textOf(timing.value))
-    if (Number.parseInt(versionOf(info)) < OLDEST_MAJOR) throw new TroubleError(tooOld(endpoint, REDIS, versionOf(info), `${OLDEST_MAJOR}.0`))
+    if (Number.parseInt(versionOf(info)) < OLDEST_MAJOR)
+      throw new TroubleError(tooOld(endpoint, REDIS, versionOf(info), `${OLDEST_MAJOR}.0`))
     const asked: Asked = {
-      info: { ...timing, value: info }, activity: this.#activityOf(info), endpoint, known, certificateEndsAtMs,
-      replicasToWrite: await this.#replicasToWrite(connection, info), isPingRefused: await this.#isPingRefused(connection, info),
+      info: { ...timing, value: info },
+      activity: this.#activityOf(info),
+      endpoint,
+      known,
+      certificateEndsAtMs,
+      replicasToWrite: await this.#replicasToWrite(connection, info),
+      isPingRefused: await this.#isPingRefused(connection, info),
     }
     if (modeOf(info) === 'sentinel') return this.#askSentinel(connection, asked)
-    const answer = await (modeOf(info) === 'cluster' ? this.#askNode(connection, asked) : this.#askServer(connection, asked))
-    if (this.#hasResampled || !(hasPostponedClients(info) || answer.said.groups.some(({ writesInDoubt }) => writesInDoubt))) return answer
+    const answer = await (modeOf(info) === 'cluster'
+      ? this.#askNode(connection, asked)
+      : this.#askServer(connection, asked))
+    if (
+      this.#hasResampled ||
+      !(hasPostponedClients(info) || answer.said.groups.some(({ writesInDoubt }) => writesInDoubt))
+    )
+      return answer
     this.#hasResampled = true
     return { ...answer, moreToTell: delay(SECOND_SAMPLE_MS, undefined, { ref: false }).then(() => answer.moreToTell) }
   }
@@ -109,7 +130,10 @@ class RedisSession implements Session {
   }
 
   async #askNode(connection: Connection, asked: Asked): Promise<Answer> {
-    const [stateText, nodes] = await Promise.all([connection.call('cluster', 'info'), connection.call('cluster', 'nodes')])
+    const [stateText, nodes] = await Promise.all([
+      connection.call('cluster', 'info'),
+      connection.call('cluster', 'nodes'),
+    ])
     const state = fieldsOf(textOf(stateText))
     this.#switchovers.count(manualFailoverCount(state))
     return answerOfNode(asked, state, textOf(nodes), this.#line.tlsOptions !== null)
@@ -123,28 +147,44 @@ class RedisSession implements Session {
       this.#countedAs = standing
     }
     // Sentinels subscribe to the channel. Quorate subscribes to it as a pattern, which NUMSUB does not count.
-    const listeners = info.get('pubsub_channels') === '0' ? null : await this.#ifAllowed(connection, 'pubsub', 'numsub', HELLO_CHANNEL)
+    const listeners =
+      info.get('pubsub_channels') === '0' ? null : await this.#ifAllowed(connection, 'pubsub', 'numsub', HELLO_CHANNEL)
     const hasSentinels = Array.isArray(listeners) && Number(listeners[1]) > 0
     const heard = this.#listener.take()
     const firstHello = hasSentinels ? this.#listener.firstHello() : null
     const subscribed = hasSentinels ? await this.#ifAllowed(connection, 'psubscribe', HELLO_CHANNEL) : null
     this.#isListening = subscribed !== null && !(subscribed instanceof Refusal)
-    return { ...answerOfServer(asked, { master: this.#master, hasSentinels, ...heard }), ...(this.#isListening && firstHello !== null && { moreToTell: firstHello }) }
+    return {
+      ...answerOfServer(asked, { master: this.#master, hasSentinels, ...heard }),
+      ...(this.#isListening && firstHello !== null && { moreToTell: firstHello }),
+    }
   }
 
   async #askSentinel(connection: Connection, asked: Asked): Promise<Answer> {
     const primary = chosenPrimary(asked, recordsOf(await connection.call('sentinel', 'masters')), this.#master)
     const about = (what: string): Promise<unknown> => connection.call('sentinel', what, primary.get('name') ?? '')
-    const [replicas, sentinels, noQuorum, id] = await Promise.all([about('replicas'), about('sentinels'), refusalOf(about('ckquorum')), this.#ifAllowed(connection, 'sentinel', 'myid')])
+    const [replicas, sentinels, noQuorum, id] = await Promise.all([
+      about('replicas'),
+      about('sentinels'),
+      refusalOf(about('ckquorum')),
+      this.#ifAllowed(connection, 'sentinel', 'myid'),
+    ])
     if (noQuorum !== null && noQuorum.code !== 'NOQUORUM') throw noQuorum
     const run = typeof id === 'string' && ID.test(id) ? id : required(asked.info.value, 'run_id', ID)
     return answerOfSentinel(asked, {
-      master: this.#master, run, primary, replicas: recordsOf(replicas), sentinels: recordsOf(sentinels),
+      master: this.#master,
+      run,
+      primary,
+      replicas: recordsOf(replicas),
+      sentinels: recordsOf(sentinels),
       noQuorum: noQuorum && wordsOf(this.#line.access, noQuorum),
     })
   }
 
-  /** The reply, or the `Refusal`, as also of a server that is too old for the command. Null while the right is known to be missing. */
+  /**
+   * The reply, or the `Refusal`, as also of a server that is too old for the command. Null while the right is known to
+   * be missing.
+   */
   async #ifAllowed(connection: Connection, ...command: Parameters<Connection['call']>): Promise<unknown> {
     const right = rightFor(command)
     if (performance.now() - (this.#refusedAtMs.get(right) ?? -Infinity) >= REFUSED_RETRY_MS) {

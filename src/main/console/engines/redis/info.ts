@@ -40,7 +40,8 @@ export function keysOf(info: Fields): { readonly all: bigint; readonly expiring:
 }
 
 /** The memory that counts against maxmemory. NaN if it is not reported. */
-export const countedBytes = (info: Fields): number => numberOf(info, 'used_memory') - numberOf(info, 'mem_not_counted_for_evict', 0)
+export const countedBytes = (info: Fields): number =>
+  numberOf(info, 'used_memory') - numberOf(info, 'mem_not_counted_for_evict', 0)
 
 /** The connections that count against maxclients. NaN if they are not reported. */
 export const connectionCount = (info: Fields): number =>

@@ -1,4 +1,7 @@
-/** Listens on a server for the hellos of its sentinels: nothing else there tells where they are, or the configuration epoch. */
+/**
+ * Listens on a server for the hellos of its sentinels: nothing else there tells where they are, or the configuration
+ * epoch.
+ */
 import { MEMBERS_MAX } from '../limits'
 import { helloOf, type Heard, type Hello } from './sentinel'
 
@@ -21,7 +24,12 @@ export class Listener {
 
   hear(message: string): void {
     const hello = helloOf(message)
-    if (hello === null || hello.master !== (this.#master ?? hello.master) || (this.#hellos.size >= MEMBERS_MAX && !this.#hellos.has(hello.address))) return
+    if (
+      hello === null ||
+      hello.master !== (this.#master ?? hello.master) ||
+      (this.#hellos.size >= MEMBERS_MAX && !this.#hellos.has(hello.address))
+    )
+      return
     this.#hellos.set(hello.address, hello)
     this.#news.add(hello.address)
     this.stopWaiting()
@@ -35,13 +43,17 @@ export class Listener {
 
   /** Resolves at the first hello, or when that is overdue. Null if either has happened. */
   firstHello(): Promise<void> | null {
-    return this.#hasWaited ? null : (this.#first ??= new Promise((resolve) => {
-      const timer = setTimeout(() => { this.stopWaiting() }, FIRST_HELLO_MS_MAX)
-      this.#endWait = () => {
-        clearTimeout(timer)
-        resolve()
-      }
-    }))
+    return this.#hasWaited
+      ? null
+      : (this.#first ??= new Promise((resolve) => {
+          const timer = setTimeout(() => {
+            this.stopWaiting()
+          }, FIRST_HELLO_MS_MAX)
+          this.#endWait = () => {
+            clearTimeout(timer)
+            resolve()
+          }
+        }))
   }
 
   stopWaiting(): void {

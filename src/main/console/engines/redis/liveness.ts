@@ -15,5 +15,7 @@ export function statusAfter(silentMs: number, periodMs: number): Status {
   return silentMs >= periodMs + OVERDUE_MS ? 'down' : undefined
 }
 
-export const peerStatusOf = (peers: readonly (readonly [id: string, Status])[]): NonNullable<NodeObservation['peerStatus']> =>
+export const peerStatusOf = (
+  peers: readonly (readonly [id: string, Status])[],
+): NonNullable<NodeObservation['peerStatus']> =>
   Object.fromEntries(peers.flatMap(([id, status]) => (status === undefined ? [] : [[id, status]])))

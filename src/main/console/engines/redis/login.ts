@@ -13,15 +13,22 @@ const WITH_SUBCOMMANDS = ['cluster', 'sentinel', 'config', 'pubsub']
 const NO_PASSWORD = /no password is set|without any password configured/
 const NO_ROOM = /^ERR max number of clients/
 
-/** The arguments of AUTH, in the order in which they are tried. Servers without ACLs take only a password. That of the sentinels may be of the user, or of nobody. */
+/**
+ * The arguments of AUTH, in the order in which they are tried. Servers without ACLs take only a password. That of the
+ * sentinels may be of the user, or of nobody.
+ */
 function loginsOf({ user, password, secondPassword }: NonNullable<Access['auth']>): string[][] {
   const named = user === REDIS.defaultUser ? [] : [user]
-  const second = secondPassword === undefined ? [] : [...(named.length > 0 ? [[user, secondPassword]] : []), [secondPassword]]
+  const second =
+    secondPassword === undefined ? [] : [...(named.length > 0 ? [[user, secondPassword]] : []), [secondPassword]]
   return [[...named, password], ...second]
 }
 
 export async function logIn(line: Line, onMessage: (message: string) => void = () => undefined): Promise<Connection> {
-  const { endpoint, access: { auth } } = line
+  const {
+    endpoint,
+    access: { auth },
+  } = line
   const connection = await open(line, onMessage)
   if (auth === null) return connection
   for (const login of loginsOf(auth)) {
@@ -46,7 +53,9 @@ export const grantOf = ({ auth }: Access, rights: string): string => `ACL SETUSE
 /** An error reply may repeat the arguments of a command. */
 export function wordsOf({ auth }: Access, { message }: Refusal): string {
   const { password = '', secondPassword = '' } = auth ?? {}
-  const text = [password, secondPassword].filter(Boolean).reduce((left, secret) => left.replaceAll(secret, '…'), message)
+  const text = [password, secondPassword]
+    .filter(Boolean)
+    .reduce((left, secret) => left.replaceAll(secret, '…'), message)
   return text.slice(0, REFUSAL_CHARACTERS_MAX).replace(/\.$/, '')
 }
 
@@ -55,9 +64,21 @@ export function troubleOf({ endpoint, access }: Line, refusal: Refusal): Trouble
   if (code === 'NOAUTH') return wrongPassword(endpoint, access.auth)
   if (code === 'NOPERM') return noRights(endpoint, `the right ${right}`, grantOf(access, right))
   if (code === 'DENIED') {
-    return trouble('auth-failed', 'auth-failed', 'auth', `${endpoint} is in protected mode, and takes only local clients.`,
-      'Set a password there, or reach it through its own host.')
+    return trouble(
+      'auth-failed',
+      'auth-failed',
+      'auth',
+      `${endpoint} is in protected mode, and takes only local clients.`,
+      'Set a password there, or reach it through its own host.',
+    )
   }
-  return trouble('bad-answer', 'unknown', 'status', `${endpoint} answers with an error: ${wordsOf(access, refusal)}.`,
-    NO_ROOM.test(refusal.message) ? 'Close idle connections, or raise maxclients.' : 'Wait if it is loading or busy; else read its log.')
+  return trouble(
+    'bad-answer',
+    'unknown',
+    'status',
+    `${endpoint} answers with an error: ${wordsOf(access, refusal)}.`,
+    NO_ROOM.test(refusal.message)
+      ? 'Close idle connections, or raise maxclients.'
+      : 'Wait if it is loading or busy; else read its log.',
+  )
 }

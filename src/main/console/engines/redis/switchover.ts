@@ -6,7 +6,8 @@ const MARK_LASTS_MS = 10_000
 
 /** FAILOVER is under way. Valkey shows CLUSTER FAILOVER too. */
 export const isFailingOver = (info: Fields): boolean =>
-  (info.get('master_failover_state') ?? 'no-failover') !== 'no-failover' || info.get('paused_reason') === 'failover_in_progress'
+  (info.get('master_failover_state') ?? 'no-failover') !== 'no-failover' ||
+  info.get('paused_reason') === 'failover_in_progress'
 
 /** Of INFO commandstats: how many FAILOVER commands the server has accepted. */
 export function failoverCount(stats: Fields): number {
@@ -16,7 +17,8 @@ export function failoverCount(stats: Fields): number {
 
 /** Of CLUSTER INFO. CLUSTER FAILOVER begins with this message, unless it has FORCE or TAKEOVER. */
 export const manualFailoverCount = (state: Fields): number =>
-  numberOf(state, 'cluster_stats_messages_mfstart_sent', 0) + numberOf(state, 'cluster_stats_messages_mfstart_received', 0)
+  numberOf(state, 'cluster_stats_messages_mfstart_sent', 0) +
+  numberOf(state, 'cluster_stats_messages_mfstart_received', 0)
 
 /** Most switchovers end between two polls, and show only in a counter. Keep one for each session. */
 export class Switchovers {

@@ -42,10 +42,13 @@ export function diskError({ info: { value: info }, activity: { outcomes }, isPin
 
 /** Only Valkey reports CLIENT PAUSE. */
 function pause({ info: { value: info }, activity }: Asked): Obstacle[] {
-  if (info.get('master_failover_state') === 'waiting-for-sync') return [{ rule: 'redis.paused', detail: 'FAILOVER', isCertain: true }]
+  if (info.get('master_failover_state') === 'waiting-for-sync')
+    return [{ rule: 'redis.paused', detail: 'FAILOVER', isCertain: true }]
   const actions = info.get('paused_actions')
   if (actions === undefined) return activity.isStalled ? [{ rule: 'redis.writes-stalled', isCertain: false }] : []
-  return actions === 'none' ? [] : [{ rule: 'redis.paused', detail: info.get('paused_reason') ?? actions, isCertain: true }]
+  return actions === 'none'
+    ? []
+    : [{ rule: 'redis.paused', detail: info.get('paused_reason') ?? actions, isCertain: true }]
 }
 
 /** If min-replicas-to-write cannot be read, a missing replica or a past NOREPLICAS is a doubt until a write is seen. */
@@ -62,7 +65,10 @@ export function obstaclesOf(asked: Asked, replicaCount: number): Obstacle[] {
   if (info.get('loading') === '1') return [{ rule: 'redis.primary-loading', isCertain: true }]
   const isFull = connectionCount(info) >= numberOf(info, 'maxclients')
   return [
-    ...outOfMemory(asked), ...diskError(asked), ...pause(asked), ...tooFewReplicas(asked, replicaCount),
+    ...outOfMemory(asked),
+    ...diskError(asked),
+    ...pause(asked),
+    ...tooFewReplicas(asked, replicaCount),
     ...(isFull ? [{ rule: 'redis.maxclients', isCertain: false } as const] : []),
   ]
 }

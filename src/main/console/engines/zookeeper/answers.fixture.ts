@@ -1,5 +1,8 @@
 /** Recorded from ZooKeeper 3.8.0, and trimmed. */
-export const srvr = (mode: string, zxid: string): string => `Zookeeper version: 3.8.0-\${mvngit.commit.id}, built on 2024-12-29 17:54 UTC
+export const srvr = (
+  mode: string,
+  zxid: string,
+): string => `Zookeeper version: 3.8.0-\${mvngit.commit.id}, built on 2024-12-29 17:54 UTC
 Latency min/avg/max: 6/21.6667/35
 Received: 8
 Sent: 7
@@ -33,7 +36,9 @@ syncLimit=10
 peerType=0
 membership: \n${membership}`
 
-export const mntr = (syncedFollowers: number): string => `zk_version\t3.8.0-\${mvngit.commit.id}, built on 2024-12-29 17:54 UTC
+export const mntr = (
+  syncedFollowers: number,
+): string => `zk_version\t3.8.0-\${mvngit.commit.id}, built on 2024-12-29 17:54 UTC
 zk_server_state\tleader
 zk_peer_state\tleading - broadcast
 zk_avg_latency\t0.0
@@ -47,9 +52,16 @@ zk_sum_fsynctime\t9
 `
 
 /** The answer of server 1 to a new session, and the head of its reply to getData. */
-export const CONNECTED = Buffer.from('00000025' + '0000000000002710' + '01000014f0c40000' + '00000010fe65304cb3d2fa020c541dbdb4d9b15700', 'hex')
+export const CONNECTED = Buffer.from(
+  '00000025' + '0000000000002710' + '01000014f0c40000' + '00000010fe65304cb3d2fa020c541dbdb4d9b15700',
+  'hex',
+)
 export function dataReply(data: string, error = 0): Buffer {
-  const reply = Buffer.concat([Buffer.from('00000000' + '00000001' + '0000000100000001' + '00000000' + '00000000', 'hex'), Buffer.from(data), Buffer.alloc(68)])
+  const reply = Buffer.concat([
+    Buffer.from('00000000' + '00000001' + '0000000100000001' + '00000000' + '00000000', 'hex'),
+    Buffer.from(data),
+    Buffer.alloc(68),
+  ])
   reply.writeInt32BE(reply.length - 4, 0)
   reply.writeInt32BE(error, 16)
   reply.writeInt32BE(data.length, 20)

@@ -2,6 +2,9 @@ import type { AtHand } from '../at-hand'
 
 export const AT_HAND: AtHand = {
   traces: {
-    programs: ['java'], command: /org\.apache\.zookeeper\.server\./, files: ['/etc/zookeeper/conf/zoo.cfg', '/etc/zookeeper/zoo.cfg', '/opt/zookeeper/conf/zoo.cfg'], port: /^\s*(?:secureC|c)lientPort\s*=\s*(\d+)/,
+    programs: ['java'],
+    command: /org\.apache\.zookeeper\.server\./,
+    files: ['/etc/zookeeper/conf/zoo.cfg', '/etc/zookeeper/zoo.cfg', '/opt/zookeeper/conf/zoo.cfg'],
+    port: /^\s*(?:secureC|c)lientPort\s*=\s*(\d+)/,
   },
 }

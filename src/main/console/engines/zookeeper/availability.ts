@@ -10,14 +10,27 @@ const NAMESPACES_MAX = 10
  * usage stops at a hard quota and passes a soft one.
  */
 function quotaReadings({ figures, roseAtMs }: Monitored): Reading[] {
-  const namespaces = new Set([...figures.keys()].flatMap((name) => /^(.+)_quota_(?:count|bytes)_limit_per_namespace$/.exec(name)?.[1] ?? []))
-  return [...namespaces].sort().flatMap((namespace): Reading[] => {
-    const figure = (name: string): number => figures.get(`${namespace}_quota_${name}_per_namespace`) ?? NaN
-    const rooms = ['count', 'bytes'].map((kind) => figure(`${kind}_limit`) - figure(`${kind}_usage`))
-    const refuses = roseAtMs.has(`${namespace}_${QUOTA_ERRORS}`) || (figure('exceeded_error') > 0 && rooms.some((room) => room <= 0))
-    if (!refuses && !rooms.includes(0)) return []
-    return [{ rule: refuses ? 'zookeeper.quota-exceeded' : 'zookeeper.quota-reached', about: null, subject: `/${namespace}` }]
-  }).slice(0, NAMESPACES_MAX)
+  const namespaces = new Set(
+    [...figures.keys()].flatMap((name) => /^(.+)_quota_(?:count|bytes)_limit_per_namespace$/.exec(name)?.[1] ?? []),
+  )
+  return [...namespaces]
+    .sort()
+    .flatMap((namespace): Reading[] => {
+      const figure = (name: string): number => figures.get(`${namespace}_quota_${name}_per_namespace`) ?? NaN
+      const rooms = ['count', 'bytes'].map((kind) => figure(`${kind}_limit`) - figure(`${kind}_usage`))
+      const refuses =
+        roseAtMs.has(`${namespace}_${QUOTA_ERRORS}`) ||
+        (figure('exceeded_error') > 0 && rooms.some((room) => room <= 0))
+      if (!refuses && !rooms.includes(0)) return []
+      return [
+        {
+          rule: refuses ? 'zookeeper.quota-exceeded' : 'zookeeper.quota-reached',
+          about: null,
+          subject: `/${namespace}`,
+        },
+      ]
+    })
+    .slice(0, NAMESPACES_MAX)
 }
 
 type Writes = Pick<GroupObservation, 'writesRefused' | 'writesInDoubt'> & { readonly readings: readonly Reading[] }
@@ -38,9 +51,14 @@ type PeerStatus = NonNullable<NodeObservation['peerStatus']>
  * The leader counts the servers that are in sync, and drops one after syncLimit ticks of silence. If some are missing,
  * its packets show which, provided that both counts agree.
  */
-export function peerStatusOf({ serverId, ensemble }: Configuration, { figures, roseAtMs, atMs }: Monitored): PeerStatus {
+export function peerStatusOf(
+  { serverId, ensemble }: Configuration,
+  { figures, roseAtMs, atMs }: Monitored,
+): PeerStatus {
   const statusOf = (isObserver: boolean, synced: number): (readonly [string, 'up' | 'down'])[] => {
-    const ids = ensemble.servers.flatMap((server) => (server.id !== serverId && server.isObserver === isObserver ? [server.id] : []))
+    const ids = ensemble.servers.flatMap((server) =>
+      server.id !== serverId && server.isObserver === isObserver ? [server.id] : [],
+    )
     const up = synced === ids.length ? ids : ids.filter((id) => roseAtMs.get(packetsTo(id)) === atMs)
     if (up.length !== synced) return []
     // An observer may be fed by a follower.

@@ -1,6 +1,6 @@
 /**
- * Just enough of ZooKeeper's client protocol (zookeeper.jute) to read one znode: frames of big-endian numbers, each behind its length.
- * The session is kept, because opening and closing one are transactions of the whole ensemble.
+ * Just enough of ZooKeeper's client protocol (zookeeper.jute) to read one znode: frames of big-endian numbers, each
+ * behind its length. The session is kept, because opening and closing one are transactions of the whole ensemble.
  */
 import type { Socket } from 'node:net'
 import { noRights, TroubleError } from '../trouble'
@@ -24,11 +24,24 @@ function int(value: number): Buffer {
   bytes.writeInt32BE(value)
   return bytes
 }
-const sized = (...parts: readonly Buffer[]): Buffer => Buffer.concat([int(parts.reduce((sum, { length }) => sum + length, 0)), ...parts])
+const sized = (...parts: readonly Buffer[]): Buffer =>
+  Buffer.concat([int(parts.reduce((sum, { length }) => sum + length, 0)), ...parts])
 
 /** Protocol version, last zxid seen, timeout, session id, password, and that a read-only server will do. */
-const CONNECT = sized(int(0), Buffer.alloc(8), int(SESSION_TIMEOUT_MS), Buffer.alloc(8), sized(Buffer.alloc(PASSWORD_BYTES)), Buffer.of(1))
-const GET_CONFIGURATION = sized(int(XIDS.request), int(OPCODES.getData), sized(Buffer.from(CONFIGURATION_PATH)), Buffer.of(0))
+const CONNECT = sized(
+  int(0),
+  Buffer.alloc(8),
+  int(SESSION_TIMEOUT_MS),
+  Buffer.alloc(8),
+  sized(Buffer.alloc(PASSWORD_BYTES)),
+  Buffer.of(1),
+)
+const GET_CONFIGURATION = sized(
+  int(XIDS.request),
+  int(OPCODES.getData),
+  sized(Buffer.from(CONFIGURATION_PATH)),
+  Buffer.of(0),
+)
 const PING = sized(int(XIDS.ping), int(OPCODES.ping))
 const CLOSE = sized(int(XIDS.request), int(OPCODES.closeSession))
 
@@ -65,9 +78,18 @@ export class Client {
     let reply = await this.#frame()
     while (reply.readInt32BE(REPLY_AT.xid) === XIDS.ping) reply = await this.#frame()
     const error = reply.readInt32BE(REPLY_AT.error)
-    if (REFUSALS.includes(error)) throw new TroubleError(noRights(this.#endpoint, `the word conf, and the right to read ${CONFIGURATION_PATH}`, '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'))
+    if (REFUSALS.includes(error))
+      throw new TroubleError(
+        noRights(
+          this.#endpoint,
+          `the word conf, and the right to read ${CONFIGURATION_PATH}`,
+          '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg',
+        ),
+      )
     if (error !== 0) throw new Error(`reading ${CONFIGURATION_PATH} gave the error ${error}`)
-    const ensemble = ensembleOf(reply.toString('latin1', REPLY_AT.data, REPLY_AT.data + reply.readInt32BE(REPLY_AT.dataLength)))
+    const ensemble = ensembleOf(
+      reply.toString('latin1', REPLY_AT.data, REPLY_AT.data + reply.readInt32BE(REPLY_AT.dataLength)),
+    )
     const serverId = ensemble.servers.find(({ id }) => BigInt.asUintN(8, BigInt(id)) === BigInt(idByte))?.id
     return { serverId: serverId ?? String(idByte), ensemble }
   }
@@ -82,10 +104,13 @@ export class Client {
     const connected = await this.#frame()
     const timeoutMs = Math.min(SESSION_TIMEOUT_MS, connected.readInt32BE(CONNECTED_AT.timeout))
     if (timeoutMs <= 0) throw new Error('it gives no session')
-    const pings = setInterval(() => {
-      if (this.#socket.writable) this.#socket.write(PING)
-      else clearInterval(pings)
-    }, Math.max(PING_INTERVAL_MS_MIN, timeoutMs / 3)).unref()
+    const pings = setInterval(
+      () => {
+        if (this.#socket.writable) this.#socket.write(PING)
+        else clearInterval(pings)
+      },
+      Math.max(PING_INTERVAL_MS_MIN, timeoutMs / 3),
+    ).unref()
     return connected.readUInt8(CONNECTED_AT.sessionId)
   }
 

@@ -12,8 +12,12 @@ async function serverWith(told: { srvr: string; data: Buffer | null }) {
   const member = await memberPlayedBy(connect, onTestFinished, (part, socket) => {
     const word = part.toString('latin1')
     if (word === 'srvr') return void socket.end(told.srvr)
-    if (part.length === 4) return void socket.end(notAllowed(word), () => { counted.refusals += 1 })
-    if (word.includes('/zookeeper/config')) return void (told.data === null ? socket.destroy() : socket.write(told.data))
+    if (part.length === 4)
+      return void socket.end(notAllowed(word), () => {
+        counted.refusals += 1
+      })
+    if (word.includes('/zookeeper/config'))
+      return void (told.data === null ? socket.destroy() : socket.write(told.data))
     if (part.length < CONNECTED.length) return
     counted.sessions += 1
     socket.write(CONNECTED)
@@ -26,8 +30,14 @@ test('with srvr alone, one session tells the id and the members, and refused wor
   const { counted, ask } = await serverWith({ srvr: FOLLOWER, data: dataReply(STATIC) })
   for (let round = 0; round < 3; round += 1) {
     const outcome = await ask()
-    expect(outcome).toMatchObject({ answer: { memberId: '1', members: [{ id: '1' }, { id: '2' }, { id: '3' }], said: { version: '3.8.0' } } })
-    expect(outcome.ok && outcome.answer.said.readings).toContainEqual({ rule: 'zookeeper.words-refused', about: null, detail: 'conf, mntr' })
+    expect(outcome).toMatchObject({
+      answer: { memberId: '1', members: [{ id: '1' }, { id: '2' }, { id: '3' }], said: { version: '3.8.0' } },
+    })
+    expect(outcome.ok && outcome.answer.said.readings).toContainEqual({
+      rule: 'zookeeper.words-refused',
+      about: null,
+      detail: 'conf, mntr',
+    })
   }
   expect(counted).toEqual({ sessions: 1, refusals: 2 })
 })
@@ -58,8 +68,14 @@ test('a follower repeats its members until another member names others, or its e
 })
 
 test.each([
-  [{ srvr: FOLLOWER.replace('3.8.0', '3.4.14'), data: null }, { code: 'too-old', hint: 'Quorate reads ZooKeeper 3.5 and later.' }],
-  [{ srvr: FOLLOWER, data: dataReply('', -102) }, { code: 'no-rights', hint: 'Grant it: 4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg' }],
+  [
+    { srvr: FOLLOWER.replace('3.8.0', '3.4.14'), data: null },
+    { code: 'too-old', hint: 'Quorate reads ZooKeeper 3.5 and later.' },
+  ],
+  [
+    { srvr: FOLLOWER, data: dataReply('', -102) },
+    { code: 'no-rights', hint: 'Grant it: 4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg' },
+  ],
   [{ srvr: FOLLOWER, data: Buffer.from('7fffffff', 'hex') }, { code: 'bad-answer' }],
   [{ srvr: FOLLOWER, data: Buffer.alloc(4) }, { code: 'bad-answer' }],
   [{ srvr: FOLLOWER.slice(0, 150), data: null }, { code: 'bad-answer' }],
@@ -71,5 +87,7 @@ test('a follower whose leader hangs gives no session, and answers all the same',
   const member = await memberPlayedBy(connect, onTestFinished, (part, socket) => {
     if (part.length === 4) socket.end(String(part) === 'srvr' ? FOLLOWER : notAllowed(String(part)))
   })
-  expect(await member.ask(PATIENCE_MS, [])).toMatchObject({ answer: { said: { groups: [{ role: 'follower', followsUnnamed: true }] } } })
+  expect(await member.ask(PATIENCE_MS, [])).toMatchObject({
+    answer: { said: { groups: [{ role: 'follower', followsUnnamed: true }] } },
+  })
 })

@@ -18,13 +18,17 @@ import { configurationOf, isNotServing, isRefused, statusOf, type Configuration,
 /** `mntr` has 500 lines. */
 const MONITOR_INTERVAL_MS = 1_500
 const REFUSED_RETRY_MS = 60_000
-/** A new session needs the leader. A server must not seem to hang because its leader does, so a round waits only this long for one. */
+/**
+ * A new session needs the leader. A server must not seem to hang because its leader does, so a round waits only this
+ * long for one.
+ */
 const SESSION_PATIENCE_MS = { first: 1_000, later: 500 } as const
 /** How much longer a single look waits for the first session. */
 const SLOW_SESSION_MS = 3_000
 const TOO_OLD = /^([0-2]\.|3\.[0-4]\.)/
 
-const hasWork = ({ mode, figures }: Status): boolean => (mode === 'leader' || mode === 'standalone') && (figures.get('Outstanding') ?? 0) > 0
+const hasWork = ({ mode, figures }: Status): boolean =>
+  (mode === 'leader' || mode === 'standalone') && (figures.get('Outstanding') ?? 0) > 0
 
 class ServerSession implements Session {
   readonly #line: Line
@@ -51,26 +55,49 @@ class ServerSession implements Session {
     const [before, lastRead, wasReading] = [this.#told, this.#lastRead, this.#reading !== null]
     this.#told = null
     if (isNotServing(srvr)) return withoutConfiguration(asked, null)
-    if (isRefused(srvr)) throw new TroubleError(noRights(endpoint, 'the word srvr', '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'))
+    if (isRefused(srvr))
+      throw new TroubleError(noRights(endpoint, 'the word srvr', '4lw.commands.whitelist=srvr,mntr,conf in zoo.cfg'))
     const status = statusOf(srvr)
     if (TOO_OLD.test(status.version)) throw new TroubleError(tooOld(endpoint, ZOOKEEPER, status.version, '3.5'))
-    const repeated = !this.#isConfigurationDue(known, status.mode, status.epoch) && status.mode !== 'leader' ? before : null
-    const [configuration] = await Promise.all([status.mode === 'standalone' ? null : repeated ?? this.#configuration(status), this.#monitor(status)])
+    const repeated =
+      !this.#isConfigurationDue(known, status.mode, status.epoch) && status.mode !== 'leader' ? before : null
+    const [configuration] = await Promise.all([
+      status.mode === 'standalone' ? null : (repeated ?? this.#configuration(status)),
+      this.#monitor(status),
+    ])
     if (configuration === 'not-serving') return withoutConfiguration(asked, null)
     if (configuration === 'no-session') {
-      const slow = wasReading ? null : this.#reading?.then(() => undefined, () => undefined)
-      return { ...withoutConfiguration(asked, status), ...(slow && { moreToTell: orAfter(slow, SLOW_SESSION_MS, undefined) }) }
+      const slow = wasReading
+        ? null
+        : this.#reading?.then(
+            () => undefined,
+            () => undefined,
+          )
+      return {
+        ...withoutConfiguration(asked, status),
+        ...(slow && { moreToTell: orAfter(slow, SLOW_SESSION_MS, undefined) }),
+      }
     }
     // If the reading was too slow, the last one stands in for this round only.
     this.#told = repeated === null && configuration === lastRead ? null : configuration
     const monitored = { ...this.#monitored, figures: new Map([...this.#monitored.figures, ...status.figures]) }
     const answered = hasWork(status) ? answeredIn(monitored) : null
-    const { ids, recheckInMs } = this.#stalls.after(new Map(answered === null ? [] : [[endpoint, status.counter + answered]]), performance.now())
+    const { ids, recheckInMs } = this.#stalls.after(
+      new Map(answered === null ? [] : [[endpoint, status.counter + answered]]),
+      performance.now(),
+    )
     const answer = answerOf(asked, {
-      status, configuration, monitored, isStalled: ids.size > 0, refusedWords: [...this.#refusedAtMs.keys()].sort(), certificateEndsAtMs: this.#line.certificateEndsAtMs,
+      status,
+      configuration,
+      monitored,
+      isStalled: ids.size > 0,
+      refusedWords: [...this.#refusedAtMs.keys()].sort(),
+      certificateEndsAtMs: this.#line.certificateEndsAtMs,
     })
     return {
-      ...answer, ...(configuration && { membersVersion: configuration.ensemble.version }), ...(repeated && { repeatsMembers: true }),
+      ...answer,
+      ...(configuration && { membersVersion: configuration.ensemble.version }),
+      ...(repeated && { repeatsMembers: true }),
       ...(recheckInMs !== null && { moreToTell: delay(recheckInMs) }),
     }
   }
@@ -86,10 +113,16 @@ class ServerSession implements Session {
     const parts: Buffer[] = []
     socket.write(word)
     return new Promise((resolve, reject) => {
-      socket.on('data', (part: Buffer) => parts.push(part)).on('error', reject).on('end', () => {
-        resolve(Buffer.concat(parts).toString())
-        socket.destroy()
-      }).on('close', () => { if (!socket.readableEnded) reject(new Error('the connection ended before the answer did')) })
+      socket
+        .on('data', (part: Buffer) => parts.push(part))
+        .on('error', reject)
+        .on('end', () => {
+          resolve(Buffer.concat(parts).toString())
+          socket.destroy()
+        })
+        .on('close', () => {
+          if (!socket.readableEnded) reject(new Error('the connection ended before the answer did'))
+        })
     })
   }
 
@@ -117,7 +150,9 @@ class ServerSession implements Session {
     const told = configurationOf(conf)
     if (told !== null) return told
     const last = this.#lastRead
-    this.#reading ??= this.#readZnode().finally(() => { this.#reading = null })
+    this.#reading ??= this.#readZnode().finally(() => {
+      this.#reading = null
+    })
     const instead = last ?? 'no-session'
     // A read-only server gives sessions only with localSessionsEnabled.
     const reading = last === null && mode !== 'read-only' ? this.#reading : this.#reading.catch(() => instead)

@@ -1,4 +1,7 @@
-/** Reads the answers to four-letter words. Pure. An answer ends with its connection, so each reader checks that the last line has come. */
+/**
+ * Reads the answers to four-letter words. Pure. An answer ends with its connection, so each reader checks that the last
+ * line has come.
+ */
 import { endpointAt } from '../membership'
 import { MEMBERS_MAX } from '../limits'
 
@@ -41,19 +44,31 @@ export interface Configuration {
   readonly ensemble: Ensemble
 }
 
-export const isRefused = (answer: string): boolean => /^\w{4} is not executed because it is not in the whitelist/.test(answer)
-export const isNotServing = (answer: string): boolean => answer.startsWith('This ZooKeeper instance is not currently serving requests')
+export const isRefused = (answer: string): boolean =>
+  /^\w{4} is not executed because it is not in the whitelist/.test(answer)
+export const isNotServing = (answer: string): boolean =>
+  answer.startsWith('This ZooKeeper instance is not currently serving requests')
 
-const figuresIn = (answer: string, line: RegExp): ReadonlyMap<string, number> => new Map(Array.from(answer.matchAll(line), ([, name = '', value]) => [name, Number(value)]))
+const figuresIn = (answer: string, line: RegExp): ReadonlyMap<string, number> =>
+  new Map(Array.from(answer.matchAll(line), ([, name = '', value]) => [name, Number(value)]))
 
 export function statusOf(answer: string): Status {
   // Debian leaves `${mvngit.commit.id}` behind the numbers.
   const version = /^Zookeeper version: (\d{1,3}\.\d{1,3}\.\d{1,4})/.exec(answer)?.[1]
-  if (version === undefined) throw new Error(answer === '' ? 'it is empty, as when this address has more than maxClientCnxns connections' : 'it names no version of ZooKeeper')
+  if (version === undefined)
+    throw new Error(
+      answer === ''
+        ? 'it is empty, as when this address has more than maxClientCnxns connections'
+        : 'it names no version of ZooKeeper',
+    )
   const zxid = /^Zxid: (0x[0-9a-f]{1,16})\r?\n/m.exec(answer)?.[1]
   const mode = MODES.find((each) => each === /^Mode: (\S+)\r?\n/m.exec(answer)?.[1])
-  if (zxid === undefined || mode === undefined || !/^Node count: \d+\r?\n/m.test(answer)) throw new Error('it lacks the zxid, the mode or the count of znodes')
-  const figures = figuresIn(answer.replace(/^Latency min\/avg\/max: [^/]*\/([^/]*)\/.*/m, 'Latency: $1'), /^([A-Za-z ]{1,20}): (\d{1,19}(?:\.\d{1,9})?)\r?\n/gm)
+  if (zxid === undefined || mode === undefined || !/^Node count: \d+\r?\n/m.test(answer))
+    throw new Error('it lacks the zxid, the mode or the count of znodes')
+  const figures = figuresIn(
+    answer.replace(/^Latency min\/avg\/max: [^/]*\/([^/]*)\/.*/m, 'Latency: $1'),
+    /^([A-Za-z ]{1,20}): (\d{1,19}(?:\.\d{1,9})?)\r?\n/gm,
+  )
   return { version, mode, epoch: BigInt(zxid) >> 32n, counter: BigInt.asUintN(32, BigInt(zxid)), figures }
 }
 
@@ -63,15 +78,22 @@ export const monitorOf = (answer: string, wanted: readonly string[]): ReadonlyMa
 
 const HOST = String.raw`\[[0-9a-fA-F:.%]{2,64}\]|[\w.-]{1,253}`
 /** `server.1=host:2888:3888[|other:2888:3888]:participant[;[host:]2181]` */
-const SERVER = new RegExp(String.raw`^server\.(\d{1,19})=(${HOST}):(\d{1,5})[^;]*:(participant|observer)(?:;(?:(${HOST}):)?(\d{1,5}))?`)
+const SERVER = new RegExp(
+  String.raw`^server\.(\d{1,19})=(${HOST}):(\d{1,5})[^;]*:(participant|observer)(?:;(?:(${HOST}):)?(\d{1,5}))?`,
+)
 const ANY_ADDRESS = /^(0\.0\.0\.0|\[[0:]+\])$/
 
 function serverOf(line: string, weights: ReadonlyMap<string, number>): Server {
   const [, id, host = '', quorumPort = '', type, clientHost = host, clientPort] = SERVER.exec(line) ?? []
   if (id === undefined) throw new Error('a line of its configuration names no server')
   return {
-    id, host, quorumPort, isObserver: type === 'observer', voter: type === 'participant' && weights.get(id) !== 0,
-    endpoint: clientPort === undefined ? null : endpointAt(ANY_ADDRESS.test(clientHost) ? host : clientHost, clientPort),
+    id,
+    host,
+    quorumPort,
+    isObserver: type === 'observer',
+    voter: type === 'participant' && weights.get(id) !== 0,
+    endpoint:
+      clientPort === undefined ? null : endpointAt(ANY_ADDRESS.test(clientHost) ? host : clientHost, clientPort),
   }
 }
 
@@ -82,9 +104,13 @@ export function ensembleOf(text: string): Ensemble {
   if (version === undefined || lines.length === 0) throw new Error('its configuration is not whole')
   if (lines.length > MEMBERS_MAX) throw new Error(`it names more than ${MEMBERS_MAX} servers`)
   const weights = figuresIn(text, /^weight\.(\d{1,19})=(\d{1,15})\r?$/gm)
-  const servers = lines.map((line) => serverOf(line, weights)).sort((one, other) => Number(BigInt(one.id) - BigInt(other.id)))
-  const groups = Array.from(text.matchAll(/^group\.\d+=([\d:]+)/gm), ([, ids = '']) => ids.split(':')).slice(0, MEMBERS_MAX)
-    .map((ids) => servers.filter(({ id, voter }) => voter && ids.includes(id))).filter((voters) => voters.length > 0)
+  const servers = lines
+    .map((line) => serverOf(line, weights))
+    .sort((one, other) => Number(BigInt(one.id) - BigInt(other.id)))
+  const groups = Array.from(text.matchAll(/^group\.\d+=([\d:]+)/gm), ([, ids = '']) => ids.split(':'))
+    .slice(0, MEMBERS_MAX)
+    .map((ids) => servers.filter(({ id, voter }) => voter && ids.includes(id)))
+    .filter((voters) => voters.length > 0)
     .map((voters) => Object.fromEntries(voters.map(({ id }) => [id, weights.get(id) ?? 1])))
   return { servers, version, groups: groups.length === 0 ? null : groups }
 }

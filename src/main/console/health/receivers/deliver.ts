@@ -1,4 +1,7 @@
-/** One attempt to hand a message over. A failure names neither the address nor what the server said: both may hold secrets. */
+/**
+ * One attempt to hand a message over. A failure names neither the address nor what the server said: both may hold
+ * secrets.
+ */
 import { spawn } from 'node:child_process'
 import http from 'node:http'
 import https from 'node:https'
@@ -12,7 +15,8 @@ const COMPLAINT_CHARACTERS_MAX = 200
 /** After a command has ended, its children may hold standard error open. It is read for at most this long. */
 const LAST_WORDS_MS = 200
 
-export const notDelivered = (reason: string): Delivery => fail('not-delivered', reason, 'Check the receiver, then test it again.')
+export const notDelivered = (reason: string): Delivery =>
+  fail('not-delivered', reason, 'Check the receiver, then test it again.')
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
 
 /** Starts an attempt. Returns the function that breaks it off. */
@@ -20,12 +24,20 @@ type Attempt<Where> = (where: Where, message: string, done: (delivery: Delivery)
 
 /** Follows no redirect, and reads no body. */
 const post: Attempt<URL> = (url, message, done) => {
-  const headers = { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(message), 'User-Agent': 'Quorate' }
-  const request = (url.protocol === 'https:' ? https : http).request(url, { method: 'POST', headers, agent: false }, (response) => {
-    const status = response.statusCode ?? 0
-    done(status >= 200 && status < 300 ? ok(null) : notDelivered(`The server answered with status ${status}.`))
-    response.destroy()
-  })
+  const headers = {
+    'Content-Type': 'application/json',
+    'Content-Length': Buffer.byteLength(message),
+    'User-Agent': 'Quorate',
+  }
+  const request = (url.protocol === 'https:' ? https : http).request(
+    url,
+    { method: 'POST', headers, agent: false },
+    (response) => {
+      const status = response.statusCode ?? 0
+      done(status >= 200 && status < 300 ? ok(null) : notDelivered(`The server answered with status ${status}.`))
+      response.destroy()
+    },
+  )
   request.on('error', (error) => done(notDelivered(`The server was not reached (${codeOf(error)}).`)))
   request.end(message)
   return () => request.destroy()
@@ -39,9 +51,17 @@ const run: Attempt<readonly string[]> = ([program = '', ...words], message, done
   child.on('error', (error) => done(notDelivered(`The program did not start (${codeOf(error)}).`)))
   child.on('exit', () => setTimeout(() => child.stderr.destroy(), LAST_WORDS_MS).unref())
   child.on('close', (code, signal) => {
-    done(code === 0 ? ok(null) : notDelivered(`The program ended with ${signal ?? `exit code ${code}`}. ${complaint.replace(/\p{C}+/gu, ' ')}`.trim()))
+    done(
+      code === 0
+        ? ok(null)
+        : notDelivered(
+            `The program ended with ${signal ?? `exit code ${code}`}. ${complaint.replace(/\p{C}+/gu, ' ')}`.trim(),
+          ),
+    )
   })
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (complaint = (complaint + text).slice(-COMPLAINT_CHARACTERS_MAX)))
+  child.stderr
+    .setEncoding('utf8')
+    .on('data', (text: string) => (complaint = (complaint + text).slice(-COMPLAINT_CHARACTERS_MAX)))
   // A program need not read its input: its exit code decides.
   child.stdin.on('error', () => undefined).end(message)
   return () => {
@@ -69,7 +89,8 @@ export function deliver(target: NewReceiver['target'], message: string, stop: Ab
     if (stop.aborted) return giveUp()
     stop.addEventListener('abort', giveUp)
     try {
-      breakOff = target.kind === 'webhook' ? post(new URL(target.url), message, done) : run(target.command, message, done)
+      breakOff =
+        target.kind === 'webhook' ? post(new URL(target.url), message, done) : run(target.command, message, done)
     } catch (error) {
       done(notDelivered(`The receiver cannot be used (${codeOf(error)}).`))
     }

@@ -1,4 +1,7 @@
-/** The webhook format of Alertmanager, version 4. Each alert is a group of its own, so the status of a message is that of its alert. */
+/**
+ * The webhook format of Alertmanager, version 4. Each alert is a group of its own, so the status of a message is that
+ * of its alert.
+ */
 import { createHash } from 'node:crypto'
 import * as v from 'valibot'
 import { timeMs } from '../../../../contract/fields'
@@ -20,29 +23,57 @@ const fingerprintOf = (text: string): string => createHash('sha256').update(text
 
 export function letterOf(alert: AlertState, cluster: string, situation?: Sentence): Letter {
   const { code, clusterId, issueKey, severity, sentence, cause, advice } = alert
-  const member = membersOf(alert).map(({ name }) => name).join(',')
+  const member = membersOf(alert)
+    .map(({ name }) => name)
+    .join(',')
   return {
-    labels: { alertname: code, cluster, cluster_id: clusterId, issue: issueKey, severity, ...(member !== '' && { member }) },
+    labels: {
+      alertname: code,
+      cluster,
+      cluster_id: clusterId,
+      issue: issueKey,
+      severity,
+      ...(member !== '' && { member }),
+    },
     annotations: {
-      summary: inWords(sentence), description: [cause, advice].map((key) => inWords({ key, parameters: {} })).join(' '),
+      summary: inWords(sentence),
+      description: [cause, advice].map((key) => inWords({ key, parameters: {} })).join(' '),
       ...(situation && { situation: inWords(situation) }),
     },
-    startsAtMs: Math.round(alert.firedAtMs ?? alert.sinceMs), fingerprint: fingerprintOf(`${clusterId}/${issueKey}`),
+    startsAtMs: Math.round(alert.firedAtMs ?? alert.sinceMs),
+    fingerprint: fingerprintOf(`${clusterId}/${issueKey}`),
   }
 }
 
 export const testLetter = (nowMs: number): Letter => ({
   labels: { alertname: 'test', cluster: 'test', cluster_id: 'test', issue: 'test', severity: 'info' },
-  annotations: { summary: 'A test from Quorate.', description: 'Nothing is wrong.' }, startsAtMs: nowMs, fingerprint: fingerprintOf('test'),
+  annotations: { summary: 'A test from Quorate.', description: 'Nothing is wrong.' },
+  startsAtMs: nowMs,
+  fingerprint: fingerprintOf('test'),
 })
 
-export function messageOf({ labels, annotations, startsAtMs, fingerprint }: Letter, resolvedAtMs: number | null): string {
+export function messageOf(
+  { labels, annotations, startsAtMs, fingerprint }: Letter,
+  resolvedAtMs: number | null,
+): string {
   const status = resolvedAtMs === null ? 'firing' : 'resolved'
   const groupLabels = Object.fromEntries(['alertname', 'cluster_id', 'issue'].map((name) => [name, labels[name] ?? '']))
-  const times = { startsAt: new Date(startsAtMs).toISOString(), endsAt: resolvedAtMs === null ? NO_END : new Date(resolvedAtMs).toISOString() }
+  const times = {
+    startsAt: new Date(startsAtMs).toISOString(),
+    endsAt: resolvedAtMs === null ? NO_END : new Date(resolvedAtMs).toISOString(),
+  }
   return `${JSON.stringify({
-    version: '4', groupKey: `{}:{${Object.entries(groupLabels).map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(', ')}}`, truncatedAlerts: 0,
-    status, receiver: 'quorate', groupLabels, commonLabels: labels, commonAnnotations: annotations, externalURL: '',
+    version: '4',
+    groupKey: `{}:{${Object.entries(groupLabels)
+      .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
+      .join(', ')}}`,
+    truncatedAlerts: 0,
+    status,
+    receiver: 'quorate',
+    groupLabels,
+    commonLabels: labels,
+    commonAnnotations: annotations,
+    externalURL: '',
     alerts: [{ status, labels, annotations, ...times, generatorURL: '', fingerprint }],
   })}\n`
 }

@@ -1,4 +1,7 @@
-/** What one receiver has yet to hear: the difference between the alerts that ring and those that it knows. Sends one message at a time. */
+/**
+ * What one receiver has yet to hear: the difference between the alerts that ring and those that it knows. Sends one
+ * message at a time.
+ */
 import * as v from 'valibot'
 import { isRinging, type AlertState } from '../../../../contract/health'
 import type { Receiver } from '../../../../contract/receivers'
@@ -16,7 +19,12 @@ export const OUTBOX_LIMITS = {
 } as const
 
 /** `heard`: the severity that the receiver knows; null if it does not know the alert. */
-export const entrySchema = v.object({ id: v.string(), letter: letterSchema, heard: v.nullable(v.string()), resolvedAtMs: v.nullable(dateMs) })
+export const entrySchema = v.object({
+  id: v.string(),
+  letter: letterSchema,
+  heard: v.nullable(v.string()),
+  resolvedAtMs: v.nullable(dateMs),
+})
 type KeptEntry = v.InferOutput<typeof entrySchema>
 type Entry = KeptEntry & { attempts: number; isQuiet: boolean }
 
@@ -31,7 +39,8 @@ export interface OutboxPorts {
 const severityOf = ({ letter }: Entry): string => letter.labels['severity'] ?? ''
 const isNews = (entry: Entry): boolean => !entry.isQuiet && entry.heard !== severityOf(entry)
 /** Who has heard an alert begin hears it end, also in a silence: a pager would stay open otherwise. */
-const isDue = (entry: Entry): boolean => entry.attempts < OUTBOX_LIMITS.attemptsMax && (isNews(entry) || (entry.resolvedAtMs !== null && entry.heard !== null))
+const isDue = (entry: Entry): boolean =>
+  entry.attempts < OUTBOX_LIMITS.attemptsMax && (isNews(entry) || (entry.resolvedAtMs !== null && entry.heard !== null))
 
 export class Outbox {
   private readonly ports: OutboxPorts
@@ -51,12 +60,19 @@ export class Outbox {
   }
 
   kept(): KeptEntry[] {
-    return [...this.entries.values()].filter((each) => each.heard !== null || !each.isQuiet).map(({ id, letter, heard, resolvedAtMs }) => ({ id, letter, heard, resolvedAtMs }))
+    return [...this.entries.values()]
+      .filter((each) => each.heard !== null || !each.isQuiet)
+      .map(({ id, letter, heard, resolvedAtMs }) => ({ id, letter, heard, resolvedAtMs }))
   }
 
   state(): Pick<Receiver, 'failure' | 'deliveredAtMs' | 'waiting' | 'givenUp'> {
     const waiting = [...this.entries.values()].filter(isDue).length
-    return { waiting, givenUp: this.givenUp, deliveredAtMs: this.deliveredAtMs, failure: this.failure && { ...this.failure, ...(waiting === 0 && { retryAtMs: null }) } }
+    return {
+      waiting,
+      givenUp: this.givenUp,
+      deliveredAtMs: this.deliveredAtMs,
+      failure: this.failure && { ...this.failure, ...(waiting === 0 && { retryAtMs: null }) },
+    }
   }
 
   /** Takes all alerts that are open now. */
@@ -69,7 +85,14 @@ export class Outbox {
         entry.isQuiet = !isRinging(alert)
         if (alert.severity === 'critical') entry.letter.labels['severity'] = alert.severity
       } else if (isRinging(alert) && this.makeRoom()) {
-        this.entries.set(alert.id, { id: alert.id, letter: this.ports.letterOf(alert), heard: null, resolvedAtMs: null, attempts: 0, isQuiet: false })
+        this.entries.set(alert.id, {
+          id: alert.id,
+          letter: this.ports.letterOf(alert),
+          heard: null,
+          resolvedAtMs: null,
+          attempts: 0,
+          isQuiet: false,
+        })
       }
     }
     if (this.retry === undefined) void this.drain()
@@ -114,7 +137,9 @@ export class Outbox {
     this.retry = setTimeout(() => void this.drain(), waitMs)
   }
 
-  /** The least tried, so that a message that is always refused holds up no other. Alerts of one condition stay in order. */
+  /**
+   * The least tried, so that a message that is always refused holds up no other. Alerts of one condition stay in order.
+   */
   private next(): Entry | undefined {
     if (this.stop.signal.aborted) return undefined
     const firsts = new Map<string, Entry>()
@@ -139,7 +164,9 @@ export class Outbox {
     const delivery = await this.ports.send(message, this.stop.signal)
     const atMs = this.ports.nowMs()
     this.failuresInRow = delivery.ok ? 0 : this.failuresInRow + 1
-    this.failure = delivery.ok ? null : { atMs, reason: delivery.error.message, retryAtMs: this.failure?.retryAtMs ?? null }
+    this.failure = delivery.ok
+      ? null
+      : { atMs, reason: delivery.error.message, retryAtMs: this.failure?.retryAtMs ?? null }
     if (delivery.ok) this.deliveredAtMs = atMs
     return delivery
   }

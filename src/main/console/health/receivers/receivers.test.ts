@@ -12,8 +12,25 @@ import { Outbox, OUTBOX_LIMITS } from './outbox'
 import { Receivers, type ReceiversPorts } from './receivers'
 
 const alert = (name: string, change: Partial<AlertState> = {}): AlertState => ({
-  id: name, clusterId: 'c1', issueKey: name, code: 'node-failed', severity: 'warning', phase: 'firing', nodeId: name, peerId: null, sinceMs: 0, firedAtMs: 2_000, resolvedAtMs: null, seenAtMs: 0,
-  by: [], sentence: { key: 'Dead.', parameters: {} }, cause: 'Why.', advice: 'Look.', acknowledged: null, silencedUntilMs: null, ...change,
+  id: name,
+  clusterId: 'c1',
+  issueKey: name,
+  code: 'node-failed',
+  severity: 'warning',
+  phase: 'firing',
+  nodeId: name,
+  peerId: null,
+  sinceMs: 0,
+  firedAtMs: 2_000,
+  resolvedAtMs: null,
+  seenAtMs: 0,
+  by: [],
+  sentence: { key: 'Dead.', parameters: {} },
+  cause: 'Why.',
+  advice: 'Look.',
+  acknowledged: null,
+  silencedUntilMs: null,
+  ...change,
 })
 const QUIET = { silencedUntilMs: 1 }
 const PATIENT = { timeout: 20_000 }
@@ -24,7 +41,9 @@ describe('an outbox', () => {
     vi.useFakeTimers({ now: 0 })
     const [heard, triedAtMs]: [string[], number[]] = [[], []]
     const outbox = new Outbox(kept, {
-      nowMs: Date.now, letterOf: (each) => letterOf(each, 'orders'), onRest: () => undefined,
+      nowMs: Date.now,
+      letterOf: (each) => letterOf(each, 'orders'),
+      onRest: () => undefined,
       send: (message) => {
         const { status, commonLabels } = JSON.parse(message) as { status: string; commonLabels: { issue: string } }
         const line = `${commonLabels.issue} ${status}`
@@ -47,7 +66,11 @@ describe('an outbox', () => {
     ['tells nothing that is pending or silenced', [{ phase: 'pending' }, QUIET], []],
     ['tells what outlasts its silence', [QUIET, {}], ['n1 firing', 'n1 resolved']],
     ['ends what was silenced after it was told', [{}, QUIET], ['n1 firing', 'n1 resolved']],
-    ['tells again what has become critical', [{}, { severity: 'critical' }, {}], ['n1 firing', 'n1 firing', 'n1 resolved']],
+    [
+      'tells again what has become critical',
+      [{}, { severity: 'critical' }, {}],
+      ['n1 firing', 'n1 firing', 'n1 resolved'],
+    ],
   ])('%s', async (_name, changes, expected) => {
     const { heard, follow, outbox } = outboxOf()
     await follow(...changes.map((change) => [alert('n1', change)]), [])
@@ -77,9 +100,14 @@ describe('an outbox', () => {
 function receiversOf(change: Partial<ReceiversPorts> = {}) {
   const [files, failures] = [new Map<string, unknown[]>(), [] as (string | null)[]]
   const receivers = new Receivers({
-    kept: keptIn(files)('receivers'), nowMs: () => 9_000, nameOf: () => 'orders', mayRun: () => Promise.resolve(false), onFailure: (_receiver, reason) => failures.push(reason),
+    kept: keptIn(files)('receivers'),
+    nowMs: () => 9_000,
+    nameOf: () => 'orders',
+    mayRun: () => Promise.resolve(false),
+    onFailure: (_receiver, reason) => failures.push(reason),
     sentenceOf: () => ({ key: 'writes.go-on', parameters: {} }),
-    secrets: { seal: (plain) => Promise.resolve(btoa(plain)), unseal: (sealed) => Promise.resolve(atob(sealed)) }, ...change,
+    secrets: { seal: (plain) => Promise.resolve(btoa(plain)), unseal: (sealed) => Promise.resolve(atob(sealed)) },
+    ...change,
   })
   onTestFinished(() => receivers.close())
   return { receivers, files, failures }
@@ -87,13 +115,22 @@ function receiversOf(change: Partial<ReceiversPorts> = {}) {
 
 async function serve(answer: (response: ServerResponse) => void) {
   const got: { path: string | undefined; body: unknown }[] = []
-  const server = createServer((request, response) => void text(request).then((body) => {
-    got.push({ path: request.url, body: JSON.parse(body) })
-    answer(response)
-  }))
+  const server = createServer(
+    (request, response) =>
+      void text(request).then((body) => {
+        got.push({ path: request.url, body: JSON.parse(body) })
+        answer(response)
+      }),
+  )
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => server.close().closeAllConnections())
-  return { got, target: { kind: 'webhook', url: `http://me:s3cret@127.0.0.1:${(server.address() as AddressInfo).port}/s3cret` } as const }
+  return {
+    got,
+    target: {
+      kind: 'webhook',
+      url: `http://me:s3cret@127.0.0.1:${(server.address() as AddressInfo).port}/s3cret`,
+    } as const,
+  }
 }
 
 describe('a webhook', () => {
@@ -105,37 +142,82 @@ describe('a webhook', () => {
     receivers.follow([])
     await expect.poll(() => got.length, PATIENT).toBe(2)
     const groupLabels = { alertname: 'node-failed', cluster_id: 'c1', issue: 'n1' }
-    const [labels, annotations] = [{ ...groupLabels, cluster: 'orders', member: 'n1', severity: 'warning' }, { summary: 'Dead.', description: 'Why. Look.', situation: 'Writes go on.' }]
-    expect(got.map(({ body }) => body)).toEqual([['firing', '0001-01-01T00:00:00Z'], ['resolved', '1970-01-01T00:00:09.000Z']].map(([status, endsAt]) => ({
-      version: '4', groupKey: '{}:{alertname="node-failed", cluster_id="c1", issue="n1"}', truncatedAlerts: 0, status, receiver: 'quorate', groupLabels, commonLabels: labels, commonAnnotations: annotations, externalURL: '',
-      alerts: [{ status, labels, annotations, startsAt: '1970-01-01T00:00:02.000Z', endsAt, generatorURL: '', fingerprint: expect.stringMatching(/^[\da-f]{16}$/) as unknown }],
-    })))
+    const [labels, annotations] = [
+      { ...groupLabels, cluster: 'orders', member: 'n1', severity: 'warning' },
+      { summary: 'Dead.', description: 'Why. Look.', situation: 'Writes go on.' },
+    ]
+    expect(got.map(({ body }) => body)).toEqual(
+      [
+        ['firing', '0001-01-01T00:00:00Z'],
+        ['resolved', '1970-01-01T00:00:09.000Z'],
+      ].map(([status, endsAt]) => ({
+        version: '4',
+        groupKey: '{}:{alertname="node-failed", cluster_id="c1", issue="n1"}',
+        truncatedAlerts: 0,
+        status,
+        receiver: 'quorate',
+        groupLabels,
+        commonLabels: labels,
+        commonAnnotations: annotations,
+        externalURL: '',
+        alerts: [
+          {
+            status,
+            labels,
+            annotations,
+            startsAt: '1970-01-01T00:00:02.000Z',
+            endsAt,
+            generatorURL: '',
+            fingerprint: expect.stringMatching(/^[\da-f]{16}$/) as unknown,
+          },
+        ],
+      })),
+    )
   })
 
-  test.each(['https://me:s3cret@pager.test/', 'https://pager.test/?key=s3cret'])('at %s is refused without a secret store', async (url) => {
-    const { receivers, files } = receiversOf({ secrets: { seal: () => Promise.resolve(null), unseal: () => Promise.resolve(null) } })
-    expect(await receivers.handlers['receivers.add']({ clusterId: null, target: { kind: 'webhook', url } })).toMatchObject({ error: { code: 'invalid-input' } })
-    expect(JSON.stringify([...files])).not.toContain('s3cret')
-  })
+  test.each(['https://me:s3cret@pager.test/', 'https://pager.test/?key=s3cret'])(
+    'at %s is refused without a secret store',
+    async (url) => {
+      const { receivers, files } = receiversOf({
+        secrets: { seal: () => Promise.resolve(null), unseal: () => Promise.resolve(null) },
+      })
+      expect(
+        await receivers.handlers['receivers.add']({ clusterId: null, target: { kind: 'webhook', url } }),
+      ).toMatchObject({ error: { code: 'invalid-input' } })
+      expect(JSON.stringify([...files])).not.toContain('s3cret')
+    },
+  )
 
   test('that redirects has failed, and its secret is in no file, list or failure', async () => {
     const { got, target } = await serve((response) => response.writeHead(307, { location: '/elsewhere' }).end('s3cret'))
-    const { receivers: { handlers }, files, failures } = receiversOf()
+    const {
+      receivers: { handlers },
+      files,
+      failures,
+    } = receiversOf()
     const added = await handlers['receivers.add']({ clusterId: null, target })
     const tested = await handlers['receivers.test']({ receiverId: added.ok ? added.value.id : '' })
     expect([got.map(({ path }) => path), failures]).toEqual([['/s3cret'], ['The server answered with status 307.']])
     expect(JSON.stringify([tested, [...files], handlers['receivers.list']()])).not.toContain('s3cret')
-    expect((await handlers['receivers.add']({ clusterId: null, target: { kind: 'webhook', url: 'file:///etc/passwd' } })).ok).toBe(false)
+    expect(
+      (await handlers['receivers.add']({ clusterId: null, target: { kind: 'webhook', url: 'file:///etc/passwd' } })).ok,
+    ).toBe(false)
   })
 })
 
 describe('a command', () => {
-  const run = (message: string, ...command: string[]) => deliver({ kind: 'command', command }, message, new AbortController().signal).then((delivery) => (delivery.ok ? 'done' : delivery.error.message))
+  const run = (message: string, ...command: string[]) =>
+    deliver({ kind: 'command', command }, message, new AbortController().signal).then((delivery) =>
+      delivery.ok ? 'done' : delivery.error.message,
+    )
 
   test('is added by a page only after a person has said yes', async () => {
     const wanted = { clusterId: null, target: { kind: 'command' as const, command: ['page', 'the boss'] } }
     const { receivers, files } = receiversOf()
-    expect([await receivers.handlers['receivers.add'](wanted), files.size]).toMatchObject([{ error: { code: 'needs-consent' } }, 0])
+    expect([await receivers.handlers['receivers.add'](wanted), files.size]).toMatchObject([
+      { error: { code: 'needs-consent' } },
+      0,
+    ])
     const asking = receiversOf({ mayRun: (line) => Promise.resolve(line === "page 'the boss'") }).receivers
     expect((await asking.handlers['receivers.add'](wanted)).ok).toBe(true)
   })

@@ -4,7 +4,14 @@ import * as v from 'valibot'
 import type { CommonErrorCode } from '../../../../contract/define'
 import type { AlertState } from '../../../../contract/health'
 import type { SecretStore } from '../../../../contract/ports'
-import { commandLine, commandSchema, RECEIVER_LIMITS, type NewReceiver, type Receiver, type receiversContract } from '../../../../contract/receivers'
+import {
+  commandLine,
+  commandSchema,
+  RECEIVER_LIMITS,
+  type NewReceiver,
+  type Receiver,
+  type receiversContract,
+} from '../../../../contract/receivers'
 import { fail, ok, type Result } from '../../../../core/base'
 import type { Sentence } from '../../../../core/observe'
 import type { Handlers } from '../../../../wire/handlers'
@@ -14,8 +21,14 @@ import { letterOf } from './message'
 import { entrySchema, Outbox } from './outbox'
 
 const keptSchema = v.object({
-  id: v.string(), clusterId: v.nullable(v.string()), name: v.string(), alerts: v.fallback(v.array(entrySchema), []),
-  target: v.variant('kind', [v.object({ kind: v.literal('webhook'), url: v.string(), isSealed: v.boolean() }), v.object({ kind: v.literal('command'), command: commandSchema })]),
+  id: v.string(),
+  clusterId: v.nullable(v.string()),
+  name: v.string(),
+  alerts: v.fallback(v.array(entrySchema), []),
+  target: v.variant('kind', [
+    v.object({ kind: v.literal('webhook'), url: v.string(), isSealed: v.boolean() }),
+    v.object({ kind: v.literal('command'), command: commandSchema }),
+  ]),
 })
 type Kept = v.InferOutput<typeof keptSchema>
 type Opened = Omit<Kept, 'alerts'> & { readonly outbox: Outbox }
@@ -35,7 +48,13 @@ export interface ReceiversPorts {
 }
 
 const noSuchReceiver = fail('not-found', 'There is no such receiver.', 'It may have been removed.')
-const shown = ({ id, clusterId, name, target, outbox }: Opened): Receiver => ({ id, clusterId, kind: target.kind, name, ...outbox.state() })
+const shown = ({ id, clusterId, name, target, outbox }: Opened): Receiver => ({
+  id,
+  clusterId,
+  kind: target.kind,
+  name,
+  ...outbox.state(),
+})
 
 export class Receivers {
   private readonly ports: ReceiversPorts
@@ -54,7 +73,11 @@ export class Receivers {
     'receivers.list': () => ok(this.all.map(shown)),
     'receivers.add': async (wanted) => {
       if (wanted.target.kind === 'webhook' || (await this.ask(wanted.target.command))) return this.add(wanted)
-      return fail('needs-consent', 'The command was not allowed.', 'Add it in a terminal, with `quorate alerts receivers add`.')
+      return fail(
+        'needs-consent',
+        'The command was not allowed.',
+        'Add it in a terminal, with `quorate alerts receivers add`.',
+      )
     },
     'receivers.remove': ({ receiverId }) => this.remove(receiverId),
     'receivers.test': async ({ receiverId }) => {
@@ -78,7 +101,8 @@ export class Receivers {
   /** Takes all alerts that are open now. */
   follow(alerts: readonly AlertState[]): void {
     this.alerts = alerts
-    for (const { clusterId, outbox } of this.all) outbox.follow(alerts.filter((alert) => (clusterId ?? alert.clusterId) === alert.clusterId))
+    for (const { clusterId, outbox } of this.all)
+      outbox.follow(alerts.filter((alert) => (clusterId ?? alert.clusterId) === alert.clusterId))
     if (this.all.length > 0) this.changed()
   }
 
@@ -100,10 +124,13 @@ export class Receivers {
   }
 
   private async add({ clusterId, target }: NewReceiver): Promise<Result<Receiver, CommonErrorCode>> {
-    const named = target.kind === 'command' ? ok({ name: commandLine(target.command), target }) : await this.sealed(target.url)
+    const named =
+      target.kind === 'command' ? ok({ name: commandLine(target.command), target }) : await this.sealed(target.url)
     if (!named.ok) return named
-    if (clusterId !== null && this.ports.nameOf(clusterId) === null) return fail('not-found', 'There is no such cluster.', 'It may have been removed.')
-    if (this.all.length >= RECEIVER_LIMITS.receiversMax) return fail('too-large', `There are ${RECEIVER_LIMITS.receiversMax} receivers already.`, 'Remove one first.')
+    if (clusterId !== null && this.ports.nameOf(clusterId) === null)
+      return fail('not-found', 'There is no such cluster.', 'It may have been removed.')
+    if (this.all.length >= RECEIVER_LIMITS.receiversMax)
+      return fail('too-large', `There are ${RECEIVER_LIMITS.receiversMax} receivers already.`, 'Remove one first.')
     const added = this.open({ id: randomBytes(4).toString('hex'), clusterId, alerts: [], ...named.value })
     const kept = this.keep([...this.all, added])
     if (this.alerts !== null) this.follow(this.alerts)
@@ -112,10 +139,15 @@ export class Receivers {
 
   private async sealed(text: string): Promise<Result<Pick<Kept, 'name' | 'target'>, 'invalid-input'>> {
     const url = URL.canParse(text) ? new URL(text) : null
-    if (url === null || !['http:', 'https:'].includes(url.protocol)) return fail('invalid-input', 'This is no address of a webhook.', 'Begin it with https:// or http://.')
+    if (url === null || !['http:', 'https:'].includes(url.protocol))
+      return fail('invalid-input', 'This is no address of a webhook.', 'Begin it with https:// or http://.')
     const sealed = await this.ports.secrets.seal(url.href)
     if (sealed === null && url.username + url.password + url.search !== '') {
-      return fail('invalid-input', 'This address may hold a secret, and there is no secret store.', 'Leave out user, password and query, or use a command.')
+      return fail(
+        'invalid-input',
+        'This address may hold a secret, and there is no secret store.',
+        'Leave out user, password and query, or use a command.',
+      )
     }
     return ok({ name: url.origin, target: { kind: 'webhook', url: sealed ?? url.href, isSealed: sealed !== null } })
   }
@@ -134,7 +166,9 @@ export class Receivers {
     const { nowMs, nameOf, sentenceOf, onFailure } = this.ports
     let told: string | null = null
     const outbox: Outbox = new Outbox(alerts, {
-      nowMs, letterOf: (alert) => letterOf(alert, nameOf(alert.clusterId) ?? alert.clusterId, sentenceOf(alert.clusterId)), send: (message, stop) => this.send(receiver.target, message, stop),
+      nowMs,
+      letterOf: (alert) => letterOf(alert, nameOf(alert.clusterId) ?? alert.clusterId, sentenceOf(alert.clusterId)),
+      send: (message, stop) => this.send(receiver.target, message, stop),
       onRest: () => {
         const reason = outbox.state().failure?.reason ?? null
         if (reason !== told) onFailure(receiver, (told = reason))
@@ -147,11 +181,16 @@ export class Receivers {
   private async send(target: Kept['target'], message: string, stop: AbortSignal): Promise<Delivery> {
     if (target.kind === 'command' || !target.isSealed) return deliver(target, message, stop)
     const url = await this.ports.secrets.unseal(target.url).catch(() => null)
-    return url === null ? notDelivered('The secret store does not open the address.') : deliver({ kind: 'webhook', url }, message, stop)
+    return url === null
+      ? notDelivered('The secret store does not open the address.')
+      : deliver({ kind: 'webhook', url }, message, stop)
   }
 
   private keep(all: readonly Opened[]): Result<null, 'internal'> {
-    const written = writeList(this.ports.kept, all.map(({ outbox, ...receiver }) => ({ ...receiver, alerts: outbox.kept() })))
+    const written = writeList(
+      this.ports.kept,
+      all.map(({ outbox, ...receiver }) => ({ ...receiver, alerts: outbox.kept() })),
+    )
     if (written.ok) this.all = all
     this.changed()
     return written

@@ -1,4 +1,6 @@
-/** Agents as child processes of plain Node: one line of core/base JSON for each message, over standard input and output. */
+/**
+ * Agents as child processes of plain Node: one line of core/base JSON for each message, over standard input and output.
+ */
 import { spawn, type ChildProcessByStdio } from 'node:child_process'
 import type { Readable, Writable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
@@ -18,12 +20,26 @@ type Child = ChildProcessByStdio<Writable, Readable, Readable>
 const STDERR_CHARACTERS_MAX = 2_000
 
 export function childProcesses({ agentEntry, log }: ChildProcessOptions): ForkAgent {
-  return (name) => new Promise((resolve) => {
-    // A group of its own: Ctrl+C in the console's terminal is the console's to handle.
-    const child = spawn(process.execPath, asAgent(agentEntry), { stdio: ['pipe', 'pipe', 'pipe'], detached: process.platform !== 'win32', windowsHide: true, env: agentEnvironment() })
-    child.once('error', (error) => resolve(fail('start-failed', `The process of ${name} could not be started: ${error.message}.`, 'The system may be out of processes or memory.')))
-    child.once('spawn', () => resolve(ok(overPipes(child, name, log))))
-  })
+  return (name) =>
+    new Promise((resolve) => {
+      // A group of its own: Ctrl+C in the console's terminal is the console's to handle.
+      const child = spawn(process.execPath, asAgent(agentEntry), {
+        stdio: ['pipe', 'pipe', 'pipe'],
+        detached: process.platform !== 'win32',
+        windowsHide: true,
+        env: agentEnvironment(),
+      })
+      child.once('error', (error) =>
+        resolve(
+          fail(
+            'start-failed',
+            `The process of ${name} could not be started: ${error.message}.`,
+            'The system may be out of processes or memory.',
+          ),
+        ),
+      )
+      child.once('spawn', () => resolve(ok(overPipes(child, name, log))))
+    })
 }
 
 /** Only the variables that Node itself needs reach an agent. */
@@ -43,13 +59,20 @@ function overPipes(child: Child, name: string, log: { warn(text: string): void }
     listen: (onMessage, onExit) => {
       let hasWarned = false
       // The agent goes on: it may hold a vote, and would say the same again after a restart.
-      splitLines(child.stdout, AGENT_LIMITS.lineBytesMax, (line) => onMessage(parseLine(line)), () => {
-        if (!hasWarned) log.warn(`${name} sent a line of more than ${AGENT_LIMITS.lineBytesMax} bytes. Such lines are skipped.`)
-        hasWarned = true
-      })
+      splitLines(
+        child.stdout,
+        AGENT_LIMITS.lineBytesMax,
+        (line) => onMessage(parseLine(line)),
+        () => {
+          if (!hasWarned)
+            log.warn(`${name} sent a line of more than ${AGENT_LIMITS.lineBytesMax} bytes. Such lines are skipped.`)
+          hasWarned = true
+        },
+      )
       // 'close', not 'exit': the last messages have been read by then.
       child.once('close', (code, signal) => {
-        if (code !== 0 && signal === null && complaints) log.warn(`${name} ended with exit code ${code}: ${complaints.trim()}`)
+        if (code !== 0 && signal === null && complaints)
+          log.warn(`${name} ended with exit code ${code}: ${complaints.trim()}`)
         onExit({ code, signal })
       })
     },
@@ -69,7 +92,12 @@ function parseLine(line: string): unknown {
 }
 
 /** Cuts a stream of UTF-8 into lines and never holds more than one line. A line that is too long is skipped. */
-function splitLines(stream: Readable, lineBytesMax: number, onLine: (line: string) => void, onTooLong: () => void): void {
+function splitLines(
+  stream: Readable,
+  lineBytesMax: number,
+  onLine: (line: string) => void,
+  onTooLong: () => void,
+): void {
   const decoder = new StringDecoder('utf8')
   /** Null while a line is skipped. */
   let parts: string[] | null = []

@@ -40,11 +40,15 @@ export function localFolder(directory: string): Folder {
   }
   return {
     path: (file = '') => path.join(directory, file),
-    readPrivate, write,
+    readPrivate,
+    write,
     makeKey: async (file, type) => {
       const found = publicHalf(await readPrivate(file))
       if (found !== null) return ok(found)
-      const pair = type === 'ed25519' ? await promisify(generateKeyPair)('ed25519') : await promisify(generateKeyPair)('ec', { namedCurve: 'P-256' })
+      const pair =
+        type === 'ed25519'
+          ? await promisify(generateKeyPair)('ed25519')
+          : await promisify(generateKeyPair)('ec', { namedCurve: 'P-256' })
       const written = await write(file, pair.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString())
       return written.ok ? ok(spki(pair.publicKey)) : written
     },
@@ -62,10 +66,17 @@ export function localFolder(directory: string): Folder {
     remove: async (kept = []) => {
       try {
         if (kept.length === 0) await rm(directory, { recursive: true, force: true, maxRetries: 3 })
-        else for (const name of await readdir(directory)) if (!kept.includes(name)) await rm(path.join(directory, name), { recursive: true, force: true, maxRetries: 3 })
+        else
+          for (const name of await readdir(directory))
+            if (!kept.includes(name))
+              await rm(path.join(directory, name), { recursive: true, force: true, maxRetries: 3 })
         return ok(null)
       } catch (error) {
-        return fail('start-failed', `${directory} could not be removed (${codeOf(error)}).`, 'Check that nothing else uses the folder and that it belongs to you, then delete it again.')
+        return fail(
+          'start-failed',
+          `${directory} could not be removed (${codeOf(error)}).`,
+          'Check that nothing else uses the folder and that it belongs to you, then delete it again.',
+        )
       }
     },
   }
@@ -83,12 +94,18 @@ function publicHalf(text: string | null): string | null {
 }
 
 /** Throws if there is no such file. */
-const isPrivate = async (file: string): Promise<boolean> => process.platform === 'win32' ? (await stat(file)).isFile() : ((await stat(file)).mode & 0o077) === 0
+const isPrivate = async (file: string): Promise<boolean> =>
+  process.platform === 'win32' ? (await stat(file)).isFile() : ((await stat(file)).mode & 0o077) === 0
 
 const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? 'unknown'
 
 function notWritten(error: unknown, directory: string): { readonly ok: false; readonly error: Failure<HostCode> } {
   const code = codeOf(error)
-  if (code === 'ENOSPC' || code === 'EDQUOT') return fail('no-space', `The disk with ${directory} is full.`, 'Free some space and try again.')
-  return fail('start-failed', `${directory} could not be written (${code}).`, 'Check that the folder belongs to you and is not read-only.')
+  if (code === 'ENOSPC' || code === 'EDQUOT')
+    return fail('no-space', `The disk with ${directory} is full.`, 'Free some space and try again.')
+  return fail(
+    'start-failed',
+    `${directory} could not be written (${code}).`,
+    'Check that the folder belongs to you and is not read-only.',
+  )
 }

@@ -1,4 +1,7 @@
-/** This machine as a host. Agents end with the console: by themselves once their channel closes, and by the reaper if they are paused. */
+/**
+ * This machine as a host. Agents end with the console: by themselves once their channel closes, and by the reaper if
+ * they are paused.
+ */
 import { readdir } from 'node:fs/promises'
 import path from 'node:path'
 import type { Result } from '../../../../core/base'
@@ -35,13 +38,23 @@ export interface LocalHostOptions {
 export function localHost({ directory, fork, parse, log }: LocalHostOptions): Host {
   const reaper = createReaper(log)
   return {
-    name: 'this machine', address: LOOPBACK, via: 'process', keepsAgents: false,
+    name: 'this machine',
+    address: LOOPBACK,
+    via: 'process',
+    keepsAgents: false,
     folder: (name) => localFolder(path.join(directory, name)),
-    folders: async () => ok((await readdir(directory, { withFileTypes: true }).catch(() => [])).flatMap((each) => (each.isDirectory() ? [each.name] : []))),
+    folders: async () =>
+      ok(
+        (await readdir(directory, { withFileTypes: true }).catch(() => [])).flatMap((each) =>
+          each.isDirectory() ? [each.name] : [],
+        ),
+      ),
     // No other console can open the data folder.
     claim: () => Promise.resolve(true),
     freePort: (taken) => freePort(LOOPBACK, taken),
-    portOwner, tryReach, holdPort: (port, isHeld) => holdPort(LOOPBACK, port, isHeld),
+    portOwner,
+    tryReach,
+    holdPort: (port, isHeld) => holdPort(LOOPBACK, port, isHeld),
     start: async (name, program) => {
       const forked = await fork(name, program)
       if (!forked.ok) return forked
@@ -71,13 +84,16 @@ class LocalAgent implements Agent {
   constructor(process: ForkedProcess, parse: LocalHostOptions['parse']) {
     this.pid = process.pid
     this.process = process
-    process.listen((message) => {
-      const parsed = parse(message)
-      if (parsed !== null) for (const listener of this.listeners) listener(parsed)
-    }, (exit) => {
-      this.exit = exit
-      for (const listener of this.exitListeners) listener(exit)
-    })
+    process.listen(
+      (message) => {
+        const parsed = parse(message)
+        if (parsed !== null) for (const listener of this.listeners) listener(parsed)
+      },
+      (exit) => {
+        this.exit = exit
+        for (const listener of this.exitListeners) listener(exit)
+      },
+    )
   }
 
   post(message: ToAgent): void {
@@ -94,7 +110,8 @@ class LocalAgent implements Agent {
   }
 
   async signal(signal: AgentSignal): ReturnType<Agent['signal']> {
-    if (process.platform === 'win32' && signal !== 'SIGKILL') return fail('unsupported', 'Windows cannot pause a process.', 'Cut the links of the node instead.')
+    if (process.platform === 'win32' && signal !== 'SIGKILL')
+      return fail('unsupported', 'Windows cannot pause a process.', 'Cut the links of the node instead.')
     try {
       if (this.exit === null && this.process.kill(signal)) return ok(null)
     } catch {

@@ -6,7 +6,9 @@ import { fail, ok } from '../../../../core/base'
 import type { Host } from '../host'
 
 export const LOOPBACK = '127.0.0.1'
-/** Chosen ports lie below the usual ephemeral ranges, so that no outgoing connection takes the port of a stopped node. */
+/**
+ * Chosen ports lie below the usual ephemeral ranges, so that no outgoing connection takes the port of a stopped node.
+ */
 const [PORT_LOW, PORT_HIGH] = [20_000, 32_000]
 /** How many ports are tried before giving up. */
 const TRIES_MAX = 2_000
@@ -26,7 +28,11 @@ export async function freePort(host: string, taken: ReadonlySet<number>): Return
     const port = PORT_LOW + ((first - PORT_LOW + tries) % (PORT_HIGH - PORT_LOW))
     if (!taken.has(port) && (await isFree(host, port))) return ok(port)
   }
-  return fail('port-in-use', `No free port was found on ${host} between ${PORT_LOW} and ${PORT_HIGH}.`, 'Stop other local clusters or servers and try again.')
+  return fail(
+    'port-in-use',
+    `No free port was found on ${host} between ${PORT_LOW} and ${PORT_HIGH}.`,
+    'Stop other local clusters or servers and try again.',
+  )
 }
 
 const LISTEN_STATE = '0A'

@@ -9,7 +9,9 @@ const TRY_TIMEOUT_MS = 3_000
 const HOLD_MS = 15_000
 
 const WHY: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'refused', EHOSTUNREACH: 'there is no way to it', ENETUNREACH: 'there is no way to it',
+  ECONNREFUSED: 'refused',
+  EHOSTUNREACH: 'there is no way to it',
+  ENETUNREACH: 'there is no way to it',
 }
 
 /** A busy machine makes a single connection slow. */
@@ -26,16 +28,19 @@ export async function tryReach(host: string, port: number): Promise<Tried> {
   return { why: null, tookMs }
 }
 
-const connectOnce = (host: string, port: number): Promise<string | null> => new Promise((resolve) => {
-  const socket = connect({ host, port })
-  const end = (why: string | null): void => {
-    clearTimeout(timer)
-    socket.destroy()
-    resolve(why)
-  }
-  const timer = setTimeout(() => end(`no answer within ${TRY_TIMEOUT_MS / 1000} s`), TRY_TIMEOUT_MS)
-  socket.once('connect', () => end(null)).once('error', ({ code = 'failed' }: NodeJS.ErrnoException) => end(WHY[code] ?? code))
-})
+const connectOnce = (host: string, port: number): Promise<string | null> =>
+  new Promise((resolve) => {
+    const socket = connect({ host, port })
+    const end = (why: string | null): void => {
+      clearTimeout(timer)
+      socket.destroy()
+      resolve(why)
+    }
+    const timer = setTimeout(() => end(`no answer within ${TRY_TIMEOUT_MS / 1000} s`), TRY_TIMEOUT_MS)
+    socket
+      .once('connect', () => end(null))
+      .once('error', ({ code = 'failed' }: NodeJS.ErrnoException) => end(WHY[code] ?? code))
+  })
 
 const held = new Map<string, Server>()
 
@@ -48,7 +53,15 @@ export async function holdPort(host: string, port: number, isHeld: boolean): Ret
   if (!isHeld) return ok(null)
   const next = createServer((socket) => socket.on('error', () => undefined).destroy())
   return new Promise((resolve) => {
-    next.once('error', (error) => resolve(fail('port-in-use', `Nothing can listen on ${key}: ${error.message}.`, 'Check that the address is one of that host.')))
+    next.once('error', (error) =>
+      resolve(
+        fail(
+          'port-in-use',
+          `Nothing can listen on ${key}: ${error.message}.`,
+          'Check that the address is one of that host.',
+        ),
+      ),
+    )
     next.listen({ host, port, exclusive: true }, () => {
       held.set(key, next)
       setTimeout(() => void (held.get(key) === next && holdPort(host, port, false)), HOLD_MS).unref()

@@ -1,8 +1,9 @@
 /**
- * Kills agent processes that outlive the console. An agent ends by itself when its control channel closes, but one that is
- * stopped by SIGSTOP cannot notice. A tiny shell outside the console's process group reads `add PID` and `remove PID` from
- * a pipe; when the pipe ends, in whatever way the console died, it continues and kills the processes still listed. The
- * start time of each (or its command, where there is no /proc) guards against a process id that was given away again.
+ * Kills agent processes that outlive the console. An agent ends by itself when its control channel closes, but one that
+ * is stopped by SIGSTOP cannot notice. A tiny shell outside the console's process group reads `add PID` and `remove
+ * PID` from a pipe; when the pipe ends, in whatever way the console died, it continues and kills the processes still
+ * listed. The start time of each (or its command, where there is no /proc) guards against a process id that was given
+ * away again.
  */
 import { spawn, type ChildProcess } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -53,7 +54,12 @@ export function createReaper(log: { warn(text: string): void }): Reaper {
   const say = (line: string): void => void shell?.stdin?.write(`${line}\n`)
   const start = (): void => {
     // A group of its own: Ctrl+C in the console's terminal must not end it first.
-    const child = spawn(SHELL, ['-c', SCRIPT], { detached: true, stdio: ['pipe', 'ignore', 'ignore'], cwd: '/', env: { PATH: '/usr/bin:/bin' } })
+    const child = spawn(SHELL, ['-c', SCRIPT], {
+      detached: true,
+      stdio: ['pipe', 'ignore', 'ignore'],
+      cwd: '/',
+      env: { PATH: '/usr/bin:/bin' },
+    })
     shell = child
     child.unref()
     child.stdin.on('error', () => {})
@@ -62,7 +68,10 @@ export function createReaper(log: { warn(text: string): void }): Reaper {
       shell = null
       if (closed) return
       restarts += 1
-      if (restarts > RESTARTS_MAX) return log.warn('The process that ends left-over nodes keeps failing. Nodes that are paused may outlive the console.')
+      if (restarts > RESTARTS_MAX)
+        return log.warn(
+          'The process that ends left-over nodes keeps failing. Nodes that are paused may outlive the console.',
+        )
       start()
       for (const pid of listed) say(`add ${pid}`)
     }

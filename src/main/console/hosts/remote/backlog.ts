@@ -1,6 +1,7 @@
 /**
- * What the members of a host said in the last hour, so that the history of a console that was away has no hole. The keeper asks them itself, also while
- * a console is connected: a laptop that sleeps looks connected for a long time. Times are those of the keeper's monotonic clock.
+ * What the members of a host said in the last hour, so that the history of a console that was away has no hole. The
+ * keeper asks them itself, also while a console is connected: a laptop that sleeps looks connected for a long time.
+ * Times are those of the keeper's monotonic clock.
  */
 import { deflateSync, inflateSync } from 'node:zlib'
 import { parseFromAgent, type FromAgent } from '../../../../contract/agent'
@@ -28,10 +29,14 @@ const pack = (lines: readonly string[]): string => deflateSync(lines.join('\n'))
 function unpack(packed: string): NodeObservation[] | null {
   const { pageLength, lineBytesMax } = BACKLOG_LIMITS
   try {
-    const lines = inflateSync(Buffer.from(packed, 'base64'), { maxOutputLength: pageLength * lineBytesMax }).toString('utf8').split('\n', pageLength)
+    const lines = inflateSync(Buffer.from(packed, 'base64'), { maxOutputLength: pageLength * lineBytesMax })
+      .toString('utf8')
+      .split('\n', pageLength)
     if (lines.some(({ length }) => length > lineBytesMax)) return null
     const messages = lines.map((line) => parseFromAgent({ kind: 'observation', id: 0, observation: fromJson(line) }))
-    return messages.every((each) => each?.kind === 'observation') ? messages.map(({ observation }) => observation) : null
+    return messages.every((each) => each?.kind === 'observation')
+      ? messages.map(({ observation }) => observation)
+      : null
   } catch {
     return null
   }
@@ -39,7 +44,11 @@ function unpack(packed: string): NodeObservation[] | null {
 
 /** The console fills in who it is. */
 const silence = (reachability: Exclude<Reachability, 'ok'>, reason: string): NodeObservation =>
-  silentObservation({ clusterId: '', nodeId: '', name: '', atMs: 0, source: { endpoint: '', path: 'ssh' } }, reachability, reason)
+  silentObservation(
+    { clusterId: '', nodeId: '', name: '', atMs: 0, source: { endpoint: '', path: 'ssh' } },
+    reachability,
+    reason,
+  )
 
 /** The backlog of one member, over all its processes. */
 export class Backlog {
@@ -70,9 +79,11 @@ export class Backlog {
     this.absence = silence('unknown', 'The process is starting.')
     this.endedAtMs = Infinity
     agent.onMessage((message) => {
-      if (message.kind === 'failed') failure = silence(message.code === 'log-corrupt' ? 'damaged' : 'ended', message.message)
+      if (message.kind === 'failed')
+        failure = silence(message.code === 'log-corrupt' ? 'damaged' : 'ended', message.message)
       if (message.kind === 'ready') this.ask = ask
-      if (message.kind === 'ready' || message.kind === 'changed') this.lookAt(this.askedAtMs + BACKLOG_LIMITS.askAgainAfterMs)
+      if (message.kind === 'ready' || message.kind === 'changed')
+        this.lookAt(this.askedAtMs + BACKLOG_LIMITS.askAgainAfterMs)
     })
     agent.onExit((exit) => {
       this.ask = null
@@ -85,7 +96,10 @@ export class Backlog {
 
   /** Returns the oldest page with something newer than `afterMs`. */
   page(afterMs: number): BacklogPage['packed'] {
-    return this.pages.find(({ untilMs }) => untilMs > afterMs)?.packed ?? (this.lines.length > 0 && this.lastAtMs > afterMs ? pack(this.lines) : null)
+    return (
+      this.pages.find(({ untilMs }) => untilMs > afterMs)?.packed ??
+      (this.lines.length > 0 && this.lastAtMs > afterMs ? pack(this.lines) : null)
+    )
   }
 
   close(): void {
@@ -104,7 +118,10 @@ export class Backlog {
     this.lookAt(nowMs + BACKLOG_LIMITS.askEveryMs)
     if (this.ask === null) return this.add(this.absence)
     // At most one unread question: a paused process must not find a pipe full of them.
-    if (this.isWaiting) return nowMs - this.askedAtMs < BACKLOG_LIMITS.askEveryMs ? undefined : this.add(silence('timeout', 'The process did not answer on its own host.'))
+    if (this.isWaiting)
+      return nowMs - this.askedAtMs < BACKLOG_LIMITS.askEveryMs
+        ? undefined
+        : this.add(silence('timeout', 'The process did not answer on its own host.'))
     this.isWaiting = true
     this.askedAtMs = nowMs
     void this.ask().then((reply) => {
@@ -127,16 +144,22 @@ export class Backlog {
 }
 
 const afterExit = ({ code, signal }: AgentExit): NodeObservation =>
-  (code === 0 ? silence('stopped', 'The process was stopped.') : silence('ended', `The process ended (${signal ?? `exit code ${code ?? 'unknown'}`}).`))
+  code === 0
+    ? silence('stopped', 'The process was stopped.')
+    : silence('ended', `The process ended (${signal ?? `exit code ${code ?? 'unknown'}`}).`)
 
 /** Asks a keeper for a page; resolves with null if it cannot be asked. */
 export type AskPage = (afterMs: number) => Promise<BacklogPage | null>
 
 /**
- * The console's end: yields what was said after `fromMs`, oldest first, dated by the clock `nowMs`. The host's own time of day plays no part. Returns false
- * if the host was lost before the end.
+ * The console's end: yields what was said after `fromMs`, oldest first, dated by the clock `nowMs`. The host's own time
+ * of day plays no part. Returns false if the host was lost before the end.
  */
-export async function* readBacklog(ask: AskPage, fromMs: number, nowMs: () => number): AsyncGenerator<NodeObservation, boolean> {
+export async function* readBacklog(
+  ask: AskPage,
+  fromMs: number,
+  nowMs: () => number,
+): AsyncGenerator<NodeObservation, boolean> {
   // The first question may wait for a connection, so the second one compares the clocks.
   if ((await ask(Number.MAX_SAFE_INTEGER)) === null) return false
   const askedAtMs = nowMs()
@@ -154,7 +177,11 @@ export async function* readBacklog(ask: AskPage, fromMs: number, nowMs: () => nu
       yield { ...each, atMs: Math.round(each.atMs + offsetMs) }
     }
     // A full page takes seconds to fill. A shorter one is the newest, or is made up.
-    if (afterMs === beforeMs || (pages > 0 && afterMs - beforeMs < BACKLOG_LIMITS.pageLength * BACKLOG_LIMITS.askAgainAfterMs / 2)) break
+    if (
+      afterMs === beforeMs ||
+      (pages > 0 && afterMs - beforeMs < (BACKLOG_LIMITS.pageLength * BACKLOG_LIMITS.askAgainAfterMs) / 2)
+    )
+      break
   }
   return true
 }

@@ -1,4 +1,6 @@
-/** Leads from a connection to a host to the keeper that runs on it: puts it there and starts it, where that is needed. */
+/**
+ * Leads from a connection to a host to the keeper that runs on it: puts it there and starts it, where that is needed.
+ */
 import { createHash, randomBytes } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
 import path from 'node:path'
@@ -27,7 +29,9 @@ export interface Programs {
   readonly contents: readonly Buffer[]
   /** What the host is told of them. The version is named by the content: another build is another version. */
   readonly wanted: Omit<ToEntrance, 'mark'>
-  /** The release and the time of the build. A hash does not tell which of two versions is newer; this text sorts by age. */
+  /**
+   * The release and the time of the build. A hash does not tell which of two versions is newer; this text sorts by age.
+   */
   readonly build: string
 }
 
@@ -35,11 +39,20 @@ const sha256 = (content: string | Buffer): string => createHash('sha256').update
 
 export async function readPrograms(folder: string, release: string): Promise<Programs> {
   const contents = await Promise.all(PROGRAM_FILES.map((name) => readFile(path.join(folder, name))))
-  const files = contents.map((content, i) => ({ name: PROGRAM_FILES[i] ?? '', bytes: content.length, sha256: sha256(content) }))
+  const files = contents.map((content, i) => ({
+    name: PROGRAM_FILES[i] ?? '',
+    bytes: content.length,
+    sha256: sha256(content),
+  }))
   const version = versionOf(files.map((file) => file.sha256))
   // Files inside of app.asar have no time of their own.
   const { mtime } = await stat(isPackaged ? process.execPath : path.join(folder, REMOTE_PLACES.agent))
-  return { entrance: await readFile(path.join(folder, 'entrance.js'), 'utf8'), contents, wanted: { version, files }, build: `${release}, built ${mtime.toISOString()}` }
+  return {
+    entrance: await readFile(path.join(folder, 'entrance.js'), 'utf8'),
+    contents,
+    wanted: { version, files },
+    build: `${release}, built ${mtime.toISOString()}`,
+  }
 }
 
 export interface Entered {
@@ -60,8 +73,8 @@ const HINTS: Readonly<Record<Exclude<EnterCode, 'start-failed'>, string>> = {
 }
 
 /**
- * One that was brought comes first: what else is there was too old. It runs only if it has the hash that names its folder. Then Node is looked for
- * where a login shell finds it, and where people install it.
+ * One that was brought comes first: what else is there was too old. It runs only if it has the hash that names its
+ * folder. Then Node is looked for where a login shell finds it, and where people install it.
  */
 const scriptFor = (entrance: string, mark: string): string => `
 node=$(ls "$HOME"/${REMOTE_PLACES.root}/${REMOTE_PLACES.node}/*/node 2>/dev/null | tail -n 1)
@@ -73,14 +86,22 @@ if [ -z "$node" ]; then echo ${mark}; echo '{"kind":"failed","code":"no-node","t
 exec "$node" --input-type=module -e ${quoted(entrance)}`
 
 /** A host without a Node that fits gets one first. */
-export async function enterHost(connection: Connection, programs: Programs, tell: TellSent, nodeFile = ''): Promise<Result<Entered, EnterCode | ReachCode>> {
+export async function enterHost(
+  connection: Connection,
+  programs: Programs,
+  tell: TellSent,
+  nodeFile = '',
+): Promise<Result<Entered, EnterCode | ReachCode>> {
   const entered = await enter(connection, programs)
   if (entered.ok || (entered.error.code !== 'no-node' && entered.error.code !== 'node-too-old')) return entered
   const brought = await bringNode(connection, entered.error, tell, nodeFile)
   return brought.ok ? enter(connection, programs) : brought
 }
 
-async function enter(connection: Connection, { entrance, contents, wanted }: Programs): Promise<Result<Entered, EnterCode | ReachCode>> {
+async function enter(
+  connection: Connection,
+  { entrance, contents, wanted }: Programs,
+): Promise<Result<Entered, EnterCode | ReachCode>> {
   const mark = randomBytes(16).toString('hex')
   const process = await connection.run(scriptFor(entrance, mark))
   if (!process.ok) return process
@@ -89,16 +110,28 @@ async function enter(connection: Connection, { entrance, contents, wanted }: Pro
   const timer = setTimeout(() => stream.destroy(), LIMITS.enterTimeoutMs)
   stream.write(`${JSON.stringify({ mark, ...wanted } satisfies ToEntrance)}\n`)
   try {
-    while ((await lines.next()) !== mark) { /* what the login shell prints, whatever it says */ }
+    while ((await lines.next()) !== mark) {
+      /* what the login shell prints, whatever it says */
+    }
     for (let hasSent = false; ; hasSent = true) {
       const said = JSON.parse(await lines.next()) as FromEntrance
       if (said.kind === 'send' && !hasSent) for (const content of contents) stream.write(content)
-      else if (said.kind === 'open') return ok({ stream: lines.rest(), directory: String(said.directory), address: String(said.address) })
-      else return refuse(stream, said.kind === 'failed' ? said.code : '', said.kind === 'failed' ? said.text : 'It asked for the same program again.')
+      else if (said.kind === 'open')
+        return ok({ stream: lines.rest(), directory: String(said.directory), address: String(said.address) })
+      else
+        return refuse(
+          stream,
+          said.kind === 'failed' ? said.code : '',
+          said.kind === 'failed' ? said.text : 'It asked for the same program again.',
+        )
     }
   } catch (error) {
     if (error instanceof RangeError) return refuse(stream, 'start-failed', 'Its login shell does not stop printing.')
-    return refuse(stream, 'start-failed', `Quorate could not start there. ${complaints().trim() || 'The host said nothing.'}`)
+    return refuse(
+      stream,
+      'start-failed',
+      `Quorate could not start there. ${complaints().trim() || 'The host said nothing.'}`,
+    )
   } finally {
     clearTimeout(timer)
   }
@@ -109,5 +142,7 @@ function refuse(stream: Duplex, said: string, text: string): Result<never, Enter
   stream.destroy()
   const code = (Object.keys(HINTS) as (keyof typeof HINTS)[]).find((each) => each === said)
   const message = String(text).slice(0, COMPLAINT_CHARACTERS_MAX)
-  return code === undefined ? fail('start-failed', message, 'Log in there with ssh and look at ~/.quorate.') : fail(code, message, HINTS[code])
+  return code === undefined
+    ? fail('start-failed', message, 'Log in there with ssh and look at ~/.quorate.')
+    : fail(code, message, HINTS[code])
 }

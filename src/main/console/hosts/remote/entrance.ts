@@ -1,10 +1,23 @@
 /**
- * The first program that runs on a host, as text given to its Node: it puts the keeper there, starts it, and leads to it. It talks over its standard
- * input and output. After the line that begins with the mark, each line is one of `FromEntrance`; then the channel is the keeper's.
+ * The first program that runs on a host, as text given to its Node: it puts the keeper there, starts it, and leads to
+ * it. It talks over its standard input and output. After the line that begins with the mark, each line is one of
+ * `FromEntrance`; then the channel is the keeper's.
  */
 import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { chmodSync, closeSync, existsSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, statSync, writeSync } from 'node:fs'
+import {
+  chmodSync,
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeSync,
+} from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import os from 'node:os'
 import path from 'node:path'
@@ -98,35 +111,52 @@ async function putProgram(folder: string, { files }: ToEntrance): Promise<void> 
 function checkProgram(folder: string, { files }: ToEntrance): void {
   for (const { name, sha256 } of files) {
     const file = path.join(folder, name)
-    if (!existsSync(file) || hashOf(readFileSync(file)) !== sha256) throw new Refusal('agent-changed', `${file} is not what Quorate put there. It was not started.`)
+    if (!existsSync(file) || hashOf(readFileSync(file)) !== sha256)
+      throw new Refusal('agent-changed', `${file} is not what Quorate put there. It was not started.`)
   }
 }
 
-const dial = (socket: string): Promise<Socket | null> => new Promise((resolve) => {
-  const caller = connect(socket, () => resolve(caller))
-  caller.once('error', () => resolve(null))
-})
+const dial = (socket: string): Promise<Socket | null> =>
+  new Promise((resolve) => {
+    const caller = connect(socket, () => resolve(caller))
+    caller.once('error', () => resolve(null))
+  })
 
 async function reachKeeper(root: string, program: string): Promise<Socket> {
   process.chdir(root)
   const there = await dial(REMOTE_PLACES.socket)
   if (there !== null) return there
   const log = openSync(REMOTE_PLACES.log, 'w', 0o600)
-  const environment = Object.fromEntries(['PATH', 'HOME', 'LANG', 'TZ'].flatMap((name) => (process.env[name] === undefined ? [] : [[name, process.env[name]]])))
-  spawn(process.execPath, [path.join(program, REMOTE_PLACES.keeper)], { detached: true, stdio: ['ignore', log, log], cwd: root, env: environment }).on('error', () => undefined).unref()
+  const environment = Object.fromEntries(
+    ['PATH', 'HOME', 'LANG', 'TZ'].flatMap((name) =>
+      process.env[name] === undefined ? [] : [[name, process.env[name]]],
+    ),
+  )
+  spawn(process.execPath, [path.join(program, REMOTE_PLACES.keeper)], {
+    detached: true,
+    stdio: ['ignore', log, log],
+    cwd: root,
+    env: environment,
+  })
+    .on('error', () => undefined)
+    .unref()
   for (const endMs = performance.now() + START_TIMEOUT_MS; performance.now() < endMs;) {
     const started = await dial(REMOTE_PLACES.socket)
     if (started !== null) return started
     await new Promise((resolve) => setTimeout(resolve, 20))
   }
-  throw new Refusal('start-failed', `The keeper did not start: ${readFileSync(REMOTE_PLACES.log, 'utf8').slice(-500).trim() || 'it said nothing'}`)
+  throw new Refusal(
+    'start-failed',
+    `The keeper did not start: ${readFileSync(REMOTE_PLACES.log, 'utf8').slice(-500).trim() || 'it said nothing'}`,
+  )
 }
 
 async function enter(): Promise<void> {
   const line = await take((bytes) => bytes.indexOf('\n') + 1 || -1)
   const wanted = JSON.parse(line.toString()) as ToEntrance
   process.stdout.write(`${wanted.mark}\n`)
-  if (Number(process.versions.node.split('.')[0]) < NODE_MAJOR_MIN) throw new Refusal('node-too-old', `Node ${process.versions.node} is too old: ${NODE_MAJOR_MIN} is needed.`)
+  if (Number(process.versions.node.split('.')[0]) < NODE_MAJOR_MIN)
+    throw new Refusal('node-too-old', `Node ${process.versions.node} is too old: ${NODE_MAJOR_MIN} is needed.`)
   const root = path.join(os.homedir(), REMOTE_PLACES.root)
   const folder = path.join(root, REMOTE_PLACES.programs, wanted.version)
   // One by one: made together, a disk that cannot be written passes for a folder that is missing.
@@ -142,14 +172,21 @@ async function enter(): Promise<void> {
   keeper.on('error', () => process.exit(0)).on('close', () => process.exit(0))
 }
 
-const CODES: Readonly<Record<string, string>> = { ENOSPC: 'no-space', EDQUOT: 'no-space', EROFS: 'read-only', EACCES: 'read-only', EPERM: 'read-only' }
+const CODES: Readonly<Record<string, string>> = {
+  ENOSPC: 'no-space',
+  EDQUOT: 'no-space',
+  EROFS: 'read-only',
+  EACCES: 'read-only',
+  EPERM: 'read-only',
+}
 
 // Process lists show this in place of the whole program.
 process.title = 'quorate: a console is connected'
 process.umask(0o077)
 enter().catch((error: unknown) => {
   const { message } = error as Error
-  const code = error instanceof Refusal ? error.code : (CODES[(error as NodeJS.ErrnoException).code ?? ''] ?? 'start-failed')
+  const code =
+    error instanceof Refusal ? error.code : (CODES[(error as NodeJS.ErrnoException).code ?? ''] ?? 'start-failed')
   say({ kind: 'failed', code, text: message })
   process.exitCode = 0
   input.destroy()

@@ -1,4 +1,7 @@
-/** The console and a keeper, each against an end that sends damaged frames or goes away. KEEPER_FRAMES sets how many frames each end gets. */
+/**
+ * The console and a keeper, each against an end that sends damaged frames or goes away. KEEPER_FRAMES sets how many
+ * frames each end gets.
+ */
 import { Duplex } from 'node:stream'
 import { expect, it, onTestFinished } from 'vitest'
 import { value } from '../../../../../test/integration/support/console'
@@ -18,7 +21,27 @@ const PATIENT = { timeout: 60_000 + FRAMES }
 const PROGRAM = '0123456789abcdef'
 const MEMBER = { name: 'west/n1', pid: 7 }
 const CONTROL = { kind: 'control', id: 1, control: { kind: 'transfer-leadership', to: null } } as const
-const ODD: readonly unknown[] = [null, true, -1, 0, 0.5, 1e308, '', '..', '../../etc', '/etc', 'a\0b', 'constructor', 'x'.repeat(300), [], [[]], {}, { $bigint: '1' }, { $bytes: '00' }, JSON.parse('{"__proto__":{"polluted":true}}')]
+const ODD: readonly unknown[] = [
+  null,
+  true,
+  -1,
+  0,
+  0.5,
+  1e308,
+  '',
+  '..',
+  '../../etc',
+  '/etc',
+  'a\0b',
+  'constructor',
+  'x'.repeat(300),
+  [],
+  [[]],
+  {},
+  { $bigint: '1' },
+  { $bytes: '00' },
+  JSON.parse('{"__proto__":{"polluted":true}}'),
+]
 
 const random = seededRandom(FRAMES)
 const pick = <Item>(items: readonly Item[]): Item => items[random.integer(0, items.length)] as Item
@@ -29,7 +52,9 @@ const settled = (): Promise<unknown> => new Promise(setImmediate)
 function damaged(good: unknown): unknown {
   if (random.next() < 0.06) return pick(ODD)
   if (typeof good !== 'object' || good === null) return good
-  return Array.isArray(good) ? good.map(damaged) : { later: pick(ODD), ...Object.fromEntries(Object.entries(good).map(([key, each]) => [key, damaged(each)])) }
+  return Array.isArray(good)
+    ? good.map(damaged)
+    : { later: pick(ODD), ...Object.fromEntries(Object.entries(good).map(([key, each]) => [key, damaged(each)])) }
 }
 
 /** A few frames are also cut short. */
@@ -65,7 +90,14 @@ class Link extends Duplex {
 /** The console's end, with one member that runs. `next` is the link after a reconnect. */
 async function consoleEnd() {
   const [link, next] = [new Link(), new Link()]
-  const host = new RemoteHost({ name: 'db1', address: '10.0.0.5', directory: '/d', log: { warn: ignore }, program: async () => PROGRAM, enter: async () => ok(keeperChannel(link.destroyed ? next : link)) })
+  const host = new RemoteHost({
+    name: 'db1',
+    address: '10.0.0.5',
+    directory: '/d',
+    log: { warn: ignore },
+    program: async () => PROGRAM,
+    enter: async () => ok(keeperChannel(link.destroyed ? next : link)),
+  })
   const starting = host.start(MEMBER.name)
   await settled()
   link.say({ t: 'ok', id: link.idOf('agent.start'), value: { pid: MEMBER.pid, startedWith: null, ready: null } })
@@ -91,15 +123,21 @@ it('a command whose link is lost has an unknown outcome, and is not sent again',
 
 it('the console passes on nothing of a keeper that it has not parsed', PATIENT, async () => {
   const news = [
-    ...[{ kind: 'ready', port: 1, recoveredEntries: 0 }, { kind: 'log', level: 'info', text: 'up' }, { kind: 'control-outcome', id: 1, outcome: { kind: 'done' } }].map((message) => ({ kind: 'said', ...MEMBER, message })),
-    { kind: 'here', bootId: 'b', running: [MEMBER], ended: [{ ...MEMBER, code: 1, signal: null }] }, { kind: 'ended', ...MEMBER, pid: 8, code: 0, signal: null },
+    ...[
+      { kind: 'ready', port: 1, recoveredEntries: 0 },
+      { kind: 'log', level: 'info', text: 'up' },
+      { kind: 'control-outcome', id: 1, outcome: { kind: 'done' } },
+    ].map((message) => ({ kind: 'said', ...MEMBER, message })),
+    { kind: 'here', bootId: 'b', running: [MEMBER], ended: [{ ...MEMBER, code: 1, signal: null }] },
+    { kind: 'ended', ...MEMBER, pid: 8, code: 0, signal: null },
   ]
   let understood = 0
   for (let frames = 0; frames < FRAMES; frames += FRAMES_PER_LINK) {
     const { host, heard, link } = await consoleEnd()
     const listing = host.folders()
     link.push(frameOf({ t: 'ok', id: link.idOf('folders.list'), value: ['west'] }))
-    for (let at = 1; at < FRAMES_PER_LINK; at += 1) link.push(frameOf({ t: 'item', id: link.idOf('agents.watch'), payload: pick(news) }))
+    for (let at = 1; at < FRAMES_PER_LINK; at += 1)
+      link.push(frameOf({ t: 'item', id: link.idOf('agents.watch'), payload: pick(news) }))
     await settled()
     host.close()
     const listed = await listing
@@ -115,28 +153,53 @@ it('the console passes on nothing of a keeper that it has not parsed', PATIENT, 
 function keeperEnd() {
   const [link, names, told, errors] = [new Link(), [] as unknown[], [] as unknown[], [] as string[]]
   const note = async (...given: readonly unknown[]) => (names.push(...given), ok(null))
-  const agent: Agent = { pid: MEMBER.pid, startedWith: null, post: (message) => void told.push(message), onMessage: ignore, onExit: ignore, signal: note }
+  const agent: Agent = {
+    pid: MEMBER.pid,
+    startedWith: null,
+    post: (message) => void told.push(message),
+    onMessage: ignore,
+    onExit: ignore,
+    signal: note,
+  }
   const host = {
-    folder: (name: string): Partial<Folder> => ({ write: (file) => note(name, file), remove: (kept = []) => note(name, ...kept) }),
+    folder: (name: string): Partial<Folder> => ({
+      write: (file) => note(name, file),
+      remove: (kept = []) => note(name, ...kept),
+    }),
     start: async (name: string, program: string) => (await note(name, program), ok(agent)),
   } as unknown as Host
   const keeper = new Keeper({ host, bootId: 'b', program: PROGRAM, freePort: async () => ok(1), leave: () => false })
-  serveChannel(socketChannel(link), keeperContract, keeper.handlers(), { log: { error: (text) => void errors.push(text), warn: ignore } })
+  serveChannel(socketChannel(link), keeperContract, keeper.handlers(), {
+    log: { error: (text) => void errors.push(text), warn: ignore },
+  })
   return { link, names, told, errors }
 }
 
 it('a keeper stays in its own folder, and tells its agents only what it has parsed', PATIENT, async () => {
   const calls = Object.entries({
-    'folder.write': { folder: 'west', file: 'a', text: 'b' }, 'folder.remove': { folder: 'west', kept: ['a'] }, 'folder.claim': { folder: 'west', isHeld: true }, 'port.free': { address: 'a', taken: [1] },
-    'agent.start': { ...MEMBER, program: PROGRAM }, 'agent.tell': { ...MEMBER, message: CONTROL }, 'agent.signal': { ...MEMBER, signal: 'SIGSTOP' }, 'keeper.leave': {},
+    'folder.write': { folder: 'west', file: 'a', text: 'b' },
+    'folder.remove': { folder: 'west', kept: ['a'] },
+    'folder.claim': { folder: 'west', isHeld: true },
+    'port.free': { address: 'a', taken: [1] },
+    'agent.start': { ...MEMBER, program: PROGRAM },
+    'agent.tell': { ...MEMBER, message: CONTROL },
+    'agent.signal': { ...MEMBER, signal: 'SIGSTOP' },
+    'keeper.leave': {},
   }).map(([name, input]) => ({ t: 'call', name, input }))
-  const messages = [...calls, { t: 'open', name: 'agents.watch', input: {} }, { t: 'took', items: 1 }, { t: 'cancel' }, { t: 'close' }]
+  const messages = [
+    ...calls,
+    { t: 'open', name: 'agents.watch', input: {} },
+    { t: 'took', items: 1 },
+    { t: 'cancel' },
+    { t: 'close' },
+  ]
   let understood = 0
   for (let frames = 0; frames < FRAMES; frames += FRAMES_PER_LINK) {
     const { link, names, told, errors } = keeperEnd()
     link.say({ t: 'call', id: 0, name: 'agent.start', input: MEMBER })
     await settled()
-    for (let at = 0; at < FRAMES_PER_LINK; at += 1) link.push(frameOf({ ...pick(messages), id: random.integer(0, FRAMES_PER_LINK) }))
+    for (let at = 0; at < FRAMES_PER_LINK; at += 1)
+      link.push(frameOf({ ...pick(messages), id: random.integer(0, FRAMES_PER_LINK) }))
     await settled()
     link.destroy()
     expect([...errors, ...names.filter((name) => typeof name !== 'string' || !/^\w+(\/\w+)?$/.test(name))]).toEqual([])
@@ -168,19 +231,33 @@ it('a login shell that prints lines without end is given up', async () => {
   const link = new Link()
   link.push(`${'Welcome. '.repeat(100)}\n`.repeat(1_000))
   const lines = new Lines(link)
-  await expect(async () => { for (let read = 0; read < 1_000; read += 1) await lines.next() }).rejects.toThrow(RangeError)
+  await expect(async () => {
+    for (let read = 0; read < 1_000; read += 1) await lines.next()
+  }).rejects.toThrow(RangeError)
 })
 
 it('a keeper that does not check programs is asked to start none that the entrance refuses', async () => {
   const link = new Link()
-  const changed = { ok: false, error: { code: 'agent-changed', message: 'agent.js is not what Quorate put there.' } } as const
+  const changed = {
+    ok: false,
+    error: { code: 'agent-changed', message: 'agent.js is not what Quorate put there.' },
+  } as const
   const entrances = [ok(keeperChannel(link)), changed]
-  const host = new RemoteHost({ name: 'db1', address: '10.0.0.5', directory: '/d', log: { warn: ignore }, program: async () => PROGRAM, enter: async () => entrances.shift() ?? changed })
+  const host = new RemoteHost({
+    name: 'db1',
+    address: '10.0.0.5',
+    directory: '/d',
+    log: { warn: ignore },
+    program: async () => PROGRAM,
+    enter: async () => entrances.shift() ?? changed,
+  })
   onTestFinished(() => host.close())
   void host.folders()
   await settled()
   link.say({ t: 'item', id: link.idOf('agents.watch'), payload: { kind: 'here', bootId: 'b', running: [], ended: [] } })
   await settled()
-  expect(await host.start(MEMBER.name)).toMatchObject({ error: { code: 'start-failed', message: changed.error.message } })
+  expect(await host.start(MEMBER.name)).toMatchObject({
+    error: { code: 'start-failed', message: changed.error.message },
+  })
   expect(link.idOf('agent.start')).toBeUndefined()
 })

@@ -1,4 +1,7 @@
-/** Whether the keeper on a host can be heard right now. Only then does the silence of a member say anything about the member. */
+/**
+ * Whether the keeper on a host can be heard right now. Only then does the silence of a member say anything about the
+ * member.
+ */
 import type { Failure } from '../../../../core/base'
 import type { KeeperContract } from '../../../../contract/keeper'
 import type { RouteBreak } from '../../../../contract/reach'

@@ -1,6 +1,6 @@
 /**
- * The members that run on a host, for all consoles that are connected. It is this host's own `Host`, asked from afar: what it starts goes on after a
- * console has gone, and the next one takes it up.
+ * The members that run on a host, for all consoles that are connected. It is this host's own `Host`, asked from afar:
+ * what it starts goes on after a console has gone, and the next one takes it up.
  */
 import { fail, ok, type Result } from '../../../../core/base'
 import { parseToAgent, type FromAgent, type NodeStart, type ToAgent } from '../../../../contract/agent'
@@ -25,7 +25,9 @@ export interface KeeperOptions {
   readonly program: string
   /** A port of that address that nobody listens on. */
   readonly freePort: (address: string, taken: ReadonlySet<number>) => ReturnType<Host['freePort']>
-  /** Removes everything of Quorate from this host and ends the process. Returns false if a cluster has a folder here. */
+  /**
+   * Removes everything of Quorate from this host and ends the process. Returns false if a cluster has a folder here.
+   */
   readonly leave: () => boolean
 }
 
@@ -47,7 +49,10 @@ export class Keeper {
   private readonly claims = new Map<string, object>()
   private readonly watchers = new Set<StreamSink<KeeperNews>>()
   /** By the number under which the agent was asked. Consoles number their questions each for itself. */
-  private readonly questions = new Map<number, { readonly agent: Agent; readonly give: (reply: FromAgent | null) => void }>()
+  private readonly questions = new Map<
+    number,
+    { readonly agent: Agent; readonly give: (reply: FromAgent | null) => void }
+  >()
   private nextQuestion = 1
 
   constructor(options: KeeperOptions) {
@@ -87,14 +92,22 @@ export class Keeper {
       'port.try': async ({ address, port }) => ok(await host.tryReach(address, port)),
       'port.hold': ({ address, port, isHeld }) => holdPort(address, port, isHeld),
       'port.owner': async ({ port }) => ok(await host.portOwner(port)),
-      'agent.start': ({ name, program, onlyLooks = false }) => this.start(name, program ?? this.options.program, onlyLooks),
+      'agent.start': ({ name, program, onlyLooks = false }) =>
+        this.start(name, program ?? this.options.program, onlyLooks),
       'agent.tell': ({ name, pid, message }) => this.tell(name, pid, message),
-      'agent.backlog': ({ name, afterMs }) => ok({ nowMs: performance.now(), packed: this.backlogs.get(name)?.page(afterMs) ?? null }),
+      'agent.backlog': ({ name, afterMs }) =>
+        ok({ nowMs: performance.now(), packed: this.backlogs.get(name)?.page(afterMs) ?? null }),
       'agent.signal': async ({ name, pid, signal }) => (await this.find(name, pid)?.agent.signal(signal)) ?? gone(),
       'keeper.leave': () => ok(this.isEmpty && this.options.leave()),
       'agents.watch': (_input, sink) => {
         const running = [...this.running].map(([name, { agent }]) => ({ name, pid: agent.pid }))
-        sink.push({ kind: 'here', bootId: this.options.bootId, running, ended: [...this.ended.values()], checksPrograms: true })
+        sink.push({
+          kind: 'here',
+          bootId: this.options.bootId,
+          running,
+          ended: [...this.ended.values()],
+          checksPrograms: true,
+        })
         this.watchers.add(sink)
         return ok(() => {
           for (const [folder, holder] of this.claims) if (holder === caller) this.claims.delete(folder)
@@ -163,7 +176,8 @@ export class Keeper {
     const running = this.find(name, pid)
     if (running === undefined) return gone()
     const message = parseToAgent(told)
-    if (typeof message === 'string') return fail('wrong-state', `The host does not understand this console: ${message}.`, 'Upgrade the cluster.')
+    if (typeof message === 'string')
+      return fail('wrong-state', `The host does not understand this console: ${message}.`, 'Upgrade the cluster.')
     if (message.kind === 'observe' || message.kind === 'control') {
       const reply = await this.ask(running.agent, message)
       return reply === null ? gone() : ok({ ...reply, id: message.id })
@@ -182,7 +196,8 @@ export class Keeper {
   }
 
   private dropBacklogs(folder: string): void {
-    for (const [name, backlog] of this.backlogs) if (isWithin(folder, name) && this.backlogs.delete(name)) backlog.close()
+    for (const [name, backlog] of this.backlogs)
+      if (isWithin(folder, name) && this.backlogs.delete(name)) backlog.close()
   }
 
   /** Resolves with null if the agent ends first. */
@@ -208,7 +223,8 @@ export class Keeper {
   private unwatched(sink: StreamSink<KeeperNews>): void {
     this.watchers.delete(sink)
     // A load is for somebody who watches it.
-    if (this.watchers.size === 0) for (const { agent, isLoad } of this.running.values()) if (isLoad) agent.post({ kind: 'stop' })
+    if (this.watchers.size === 0)
+      for (const { agent, isLoad } of this.running.values()) if (isLoad) agent.post({ kind: 'stop' })
   }
 }
 

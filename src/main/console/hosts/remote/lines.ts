@@ -22,7 +22,8 @@ export class Lines {
   async next(): Promise<string> {
     for (;;) {
       const end = this.held.indexOf('\n')
-      if (this.takenBytes + (end >= 0 ? end : this.held.length) > CHATTER_BYTES_MAX) throw new RangeError('too much text')
+      if (this.takenBytes + (end >= 0 ? end : this.held.length) > CHATTER_BYTES_MAX)
+        throw new RangeError('too much text')
       if (end >= 0) {
         this.takenBytes += end + 1
         const line = this.held.toString('utf8', 0, end)

@@ -1,6 +1,6 @@
 /**
- * The keeper as a process: started by the entrance, one for each user of a host. It listens on a socket file that only its owner can open,
- * and ends by itself once nothing runs and no console is connected.
+ * The keeper as a process: started by the entrance, one for each user of a host. It listens on a socket file that only
+ * its owner can open, and ends by itself once nothing runs and no console is connected.
  */
 import { existsSync, linkSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
@@ -36,10 +36,11 @@ const bootId = (): string => {
 }
 
 /** Resolves with true if a keeper answers there. */
-const answers = (socket: string): Promise<boolean> => new Promise((resolve) => {
-  const caller = connect(socket, () => (caller.destroy(), resolve(true)))
-  caller.on('error', () => resolve(false))
-})
+const answers = (socket: string): Promise<boolean> =>
+  new Promise((resolve) => {
+    const caller = connect(socket, () => (caller.destroy(), resolve(true)))
+    caller.on('error', () => resolve(false))
+  })
 
 /** Links the socket to its well-known name. Returns false if another keeper has the name already. */
 async function claim(own: string, socket: string): Promise<boolean> {
@@ -53,7 +54,9 @@ async function claim(own: string, socket: string): Promise<boolean> {
       try {
         renameSync(socket, `${own}.old`)
         rmSync(`${own}.old`, { force: true })
-      } catch { /* another one was faster */ }
+      } catch {
+        /* another one was faster */
+      }
     }
   }
   return false
@@ -77,10 +80,14 @@ async function main(): Promise<void> {
   // Socket files have short names: the system takes no more than about 100 bytes, and a home folder may need them.
   process.chdir(root)
   const host = localHost({
-    directory: clusters, parse: parseFromAgent, log,
+    directory: clusters,
+    parse: parseFromAgent,
+    log,
     fork: async (name, version = own) => {
       const checked = await checkProgram(root, version, process.execPath)
-      return checked.ok ? childProcesses({ agentEntry: path.join(path.dirname(program), version, REMOTE_PLACES.agent), log })(name) : checked
+      return checked.ok
+        ? childProcesses({ agentEntry: path.join(path.dirname(program), version, REMOTE_PLACES.agent), log })(name)
+        : checked
     },
   })
   const end = (): void => {
@@ -116,6 +123,8 @@ async function main(): Promise<void> {
   }, LOOK_MS)
 }
 
-process.on('SIGHUP', () => { /* the session in which it was started has ended */ })
+process.on('SIGHUP', () => {
+  /* the session in which it was started has ended */
+})
 process.on('uncaughtException', (error) => write(`An error that nothing expected: ${error.stack ?? error.message}`))
 await main()

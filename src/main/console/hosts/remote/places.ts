@@ -1,4 +1,7 @@
-/** Where things lie below the home folder of the user on a host. The entrance, the keeper and the console agree on it here. */
+/**
+ * Where things lie below the home folder of the user on a host. The entrance, the keeper and the console agree on it
+ * here.
+ */
 export const REMOTE_PLACES = {
   /** Everything of Quorate. Nobody but its owner may enter. */
   root: '.quorate',

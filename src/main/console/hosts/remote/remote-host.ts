@@ -2,12 +2,30 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import * as v from 'valibot'
 import { fail, ok, type Failure, type Result } from '../../../../core/base'
-import { AGENT_LIMITS, parseFromAgent, parseToAgent, type FromAgent, type NodeStart, type ToAgent } from '../../../../contract/agent'
+import {
+  AGENT_LIMITS,
+  parseFromAgent,
+  parseToAgent,
+  type FromAgent,
+  type NodeStart,
+  type ToAgent,
+} from '../../../../contract/agent'
 import type { CallName, InputOf } from '../../../../contract/define'
 import type { EndedAgent, KeeperContract, KeeperNews } from '../../../../contract/keeper'
 import type { Channel } from '../../../../wire/channel'
 import { createClient, type ClientOf } from '../../../../wire/client'
-import { isOutOfReach, type Agent, type AgentExit, type AgentSignal, type Folder, type Host, type HostCode, type OutOfReach, type Route, type Tried } from '../host'
+import {
+  isOutOfReach,
+  type Agent,
+  type AgentExit,
+  type AgentSignal,
+  type Folder,
+  type Host,
+  type HostCode,
+  type OutOfReach,
+  type Route,
+  type Tried,
+} from '../host'
 import { readBacklog } from './backlog'
 import { KeeperRoute } from './keeper-route'
 import { isWithin } from './places'
@@ -41,15 +59,29 @@ const AGENTS_MAX = 1_024
 /** While an agent is being stopped. */
 const LOOK_EVERY_MS = 20
 const newsSchema: v.GenericSchema<unknown, KeeperNews> = v.variant('kind', [
-  v.object({ kind: v.literal('here'), bootId: text, running: v.array(v.object({ name: text, pid: count })), ended: v.array(v.object(ended)), checksPrograms: v.exactOptional(v.literal(true)) }),
+  v.object({
+    kind: v.literal('here'),
+    bootId: text,
+    running: v.array(v.object({ name: text, pid: count })),
+    ended: v.array(v.object(ended)),
+    checksPrograms: v.exactOptional(v.literal(true)),
+  }),
   v.object({ kind: v.literal('said'), name: text, pid: count, message: v.unknown() }),
   v.object({ kind: v.literal('ended'), ...ended }),
 ])
 const KEEPER_TOO_OLD: FromAgent = {
-  kind: 'failed', code: 'bad-start', message: 'An older Quorate keeps the members on this host, and it knows no shards.',
+  kind: 'failed',
+  code: 'bad-start',
+  message: 'An older Quorate keeps the members on this host, and it knows no shards.',
   hint: 'Stop the clusters on this host and close their consoles. After a minute its keeper has ended: start them again.',
 }
-const startedSchema = v.object({ pid: count, program: v.exactOptional(text), startedWith: v.unknown(), ready: v.unknown(), knowsShards: v.exactOptional(v.boolean()) })
+const startedSchema = v.object({
+  pid: count,
+  program: v.exactOptional(text),
+  startedWith: v.unknown(),
+  ready: v.unknown(),
+  knowsShards: v.exactOptional(v.boolean()),
+})
 
 export class RemoteHost implements Host {
   readonly via = 'ssh'
@@ -86,7 +118,8 @@ export class RemoteHost implements Host {
   }
 
   folder(name: string): Folder {
-    const at = (file?: string): string => [this.options.directory, name, ...(file === undefined ? [] : [file])].join('/')
+    const at = (file?: string): string =>
+      [this.options.directory, name, ...(file === undefined ? [] : [file])].join('/')
     return {
       path: at,
       readPrivate: async (file) => {
@@ -95,7 +128,8 @@ export class RemoteHost implements Host {
       },
       write: (file, content) => this.call('folder.write', { folder: name, file, text: content }, v.null()),
       makeKey: (file, type) => this.call('folder.makeKey', { folder: name, file, type }, text),
-      protect: (file) => this.call('folder.protect', { folder: name, file }, v.picklist(['missing', 'private', 'open'])),
+      protect: (file) =>
+        this.call('folder.protect', { folder: name, file }, v.picklist(['missing', 'private', 'open'])),
       remove: async (kept = []) => {
         const stopped = await this.stopAgents(name)
         return stopped.ok ? this.call('folder.remove', { folder: name, kept: [...kept] }, v.null()) : stopped
@@ -104,7 +138,11 @@ export class RemoteHost implements Host {
   }
 
   folders(): Promise<Result<readonly string[], HostCode>> {
-    return this.call('folders.list', {}, v.pipe(v.array(v.pipe(v.string(), v.regex(/^[a-z0-9][a-z0-9-]{0,63}$/))), v.maxLength(FOLDERS_MAX)))
+    return this.call(
+      'folders.list',
+      {},
+      v.pipe(v.array(v.pipe(v.string(), v.regex(/^[a-z0-9][a-z0-9-]{0,63}$/))), v.maxLength(FOLDERS_MAX)),
+    )
   }
 
   /** A host that is out of reach holds up nobody. */
@@ -118,7 +156,11 @@ export class RemoteHost implements Host {
   }
 
   async tryReach(address: string, port: number): Promise<Tried> {
-    const tried = await this.call('port.try', { address, port }, v.object({ why: v.nullable(text), tookMs: v.pipe(v.number(), v.minValue(0)) }))
+    const tried = await this.call(
+      'port.try',
+      { address, port },
+      v.object({ why: v.nullable(text), tookMs: v.pipe(v.number(), v.minValue(0)) }),
+    )
     return tried.ok ? tried.value : { why: tried.error.message, tookMs: 0 }
   }
 
@@ -132,11 +174,15 @@ export class RemoteHost implements Host {
   }
 
   async start(name: string): ReturnType<Host['start']> {
-    // An older keeper starts whatever it finds. The entrance checks the files with each new connection, so one is made for that.
+    // An older keeper starts whatever it finds. The entrance checks the files with each new connection, so one is made
+    // for that.
     if (this.client?.state === 'connected' && !this.checksPrograms) {
       const entered = await this.options.enter()
       if (entered.ok) entered.value.close()
-      else return entered.error.code === 'agent-changed' ? fail('start-failed', entered.error.message, entered.error.hint) : this.unreachable(entered.error)
+      else
+        return entered.error.code === 'agent-changed'
+          ? fail('start-failed', entered.error.message, entered.error.hint)
+          : this.unreachable(entered.error)
     }
     return this.takeUp(name, false)
   }
@@ -150,7 +196,13 @@ export class RemoteHost implements Host {
 
   /** Null if it was stopped on purpose. */
   private whyDown(name: string, note: StartNote | null): string | null {
-    return restartSince(note, this, this.bootId) ?? endOf(this.endedBefore?.find((each) => each.name === name), this)
+    return (
+      restartSince(note, this, this.bootId) ??
+      endOf(
+        this.endedBefore?.find((each) => each.name === name),
+        this,
+      )
+    )
   }
 
   async stopAgents(folder: string): Promise<Result<null, HostCode>> {
@@ -159,20 +211,37 @@ export class RemoteHost implements Host {
     if (!reached.ok) return reached
     const left = () => [...this.running].flatMap(([name, pid]) => (isWithin(folder, name) ? [{ name, pid }] : []))
     for (const signal of ['SIGCONT', 'SIGKILL'] as const) {
-      for (const { name, pid } of left()) void Promise.all([this.call('agent.signal', { name, pid, signal }, v.null()), this.tell(name, pid, { kind: 'stop' })])
-      for (const endMs = performance.now() + AGENT_LIMITS.stopTimeoutMs; left().length > 0 && performance.now() < endMs;) await sleep(LOOK_EVERY_MS)
+      for (const { name, pid } of left())
+        void Promise.all([
+          this.call('agent.signal', { name, pid, signal }, v.null()),
+          this.tell(name, pid, { kind: 'stop' }),
+        ])
+      for (
+        const endMs = performance.now() + AGENT_LIMITS.stopTimeoutMs;
+        left().length > 0 && performance.now() < endMs;
+      )
+        await sleep(LOOK_EVERY_MS)
     }
-    return left().length === 0 ? ok(null) : this.unreachable({ code: 'unreachable', message: 'a process there did not end.' })
+    return left().length === 0
+      ? ok(null)
+      : this.unreachable({ code: 'unreachable', message: 'a process there did not end.' })
   }
 
   private async takeUp(name: string, onlyLooks: boolean): ReturnType<Host['start']> {
     const wanted = await this.options.program()
     const started = await this.call('agent.start', { name, program: wanted, onlyLooks }, startedSchema)
-    if (!started.ok) return { ok: false, error: { ...started.error, code: isOutOfReach(started.error.code) ? started.error.code : 'start-failed' } }
+    if (!started.ok)
+      return {
+        ok: false,
+        error: { ...started.error, code: isOutOfReach(started.error.code) ? started.error.code : 'start-failed' },
+      }
     const { pid, program = wanted, startedWith, ready, knowsShards = false } = started.value
     const before = parseToAgent(startedWith)
     const agent: RemoteAgent = new RemoteAgent({
-      pid, isOutdated: program !== wanted, startedWith: typeof before !== 'string' && before.kind === 'start-node' ? before : null, ready: parseFromAgent(ready),
+      pid,
+      isOutdated: program !== wanted,
+      startedWith: typeof before !== 'string' && before.kind === 'start-node' ? before : null,
+      ready: parseFromAgent(ready),
       tell: (message) => {
         const isRefused = !knowsShards && message.kind === 'start-node' && message.shards !== undefined
         if (isRefused) agent.heard(KEEPER_TOO_OLD)
@@ -180,7 +249,9 @@ export class RemoteHost implements Host {
       },
       signal: async (signal) => {
         const sent = await this.call('agent.signal', { name, pid, signal }, v.null())
-        return sent.ok || !isOutOfReach(sent.error.code) ? (sent as Awaited<ReturnType<Agent['signal']>>) : fail('wrong-state', sent.error.message, sent.error.hint)
+        return sent.ok || !isOutOfReach(sent.error.code)
+          ? (sent as Awaited<ReturnType<Agent['signal']>>)
+          : fail('wrong-state', sent.error.message, sent.error.hint)
       },
     })
     this.agents.set(name, agent)
@@ -188,16 +259,25 @@ export class RemoteHost implements Host {
     const build = await this.options.build?.()
     if (build === undefined) return ok(agent)
     if (program !== wanted) agent.newerBuild = newerBuild(await readNote(this, name), program, build)
-    else if (startedWith === null && !onlyLooks) agent.whyDown = this.whyDown(name, await replaceNote(this, name, { bootId: this.bootId, program, build }))
+    else if (startedWith === null && !onlyLooks)
+      agent.whyDown = this.whyDown(name, await replaceNote(this, name, { bootId: this.bootId, program, build }))
     return ok(agent)
   }
 
   /** What the member `name` said after `fromMs`, as the keeper has kept it. */
   backlog(name: string, fromMs: number, nowMs: () => number): ReturnType<typeof readBacklog> {
-    return readBacklog(async (afterMs) => {
-      const page = await this.call('agent.backlog', { name, afterMs }, v.object({ nowMs: v.pipe(v.number(), v.finite()), packed: v.nullable(v.string()) }))
-      return page.ok ? page.value : null
-    }, fromMs, nowMs)
+    return readBacklog(
+      async (afterMs) => {
+        const page = await this.call(
+          'agent.backlog',
+          { name, afterMs },
+          v.object({ nowMs: v.pipe(v.number(), v.finite()), packed: v.nullable(v.string()) }),
+        )
+        return page.ok ? page.value : null
+      },
+      fromMs,
+      nowMs,
+    )
   }
 
   async leave(): Promise<void> {
@@ -222,7 +302,10 @@ export class RemoteHost implements Host {
     const told = await this.call('agent.tell', { name, pid, message }, v.unknown())
     const reply = told.ok && told.value !== null ? parseFromAgent(told.value) : null
     if (reply !== null) this.agents.get(name)?.heard(reply)
-    else if (!told.ok && message.kind === 'control') this.agents.get(name)?.heard({ kind: 'control-outcome', id: message.id, outcome: { kind: 'unknown', why: 'timed-out' } })
+    else if (!told.ok && message.kind === 'control')
+      this.agents
+        .get(name)
+        ?.heard({ kind: 'control-outcome', id: message.id, outcome: { kind: 'unknown', why: 'timed-out' } })
   }
 
   private link(): ClientOf<KeeperContract> {
@@ -239,21 +322,35 @@ export class RemoteHost implements Host {
   }
 
   /** Waits for a connection for as long as one try takes. What was sent is never sent again. */
-  private async call<Name extends CallName<KeeperContract>, Output>(name: Name, input: InputOf<KeeperContract[Name]>, schema: v.GenericSchema<unknown, Output>): Promise<Result<Output, HostCode>> {
-    if (performance.now() < this.shunnedUntilMs) return this.unreachable({ code: 'internal', message: 'its keeper says what cannot be read.' })
+  private async call<Name extends CallName<KeeperContract>, Output>(
+    name: Name,
+    input: InputOf<KeeperContract[Name]>,
+    schema: v.GenericSchema<unknown, Output>,
+  ): Promise<Result<Output, HostCode>> {
+    if (performance.now() < this.shunnedUntilMs)
+      return this.unreachable({ code: 'internal', message: 'its keeper says what cannot be read.' })
     const client = this.link()
     if (client.state !== 'connected') {
       const reached = await this.reached
       if (!reached.ok) return this.unreachable(reached.error)
     }
     const answer = await client.call(name, input)
-    if (!answer.ok) return HOST_CODES.includes(answer.error.code) ? { ok: false, error: answer.error as Failure<HostCode> } : this.unreachable(answer.error)
+    if (!answer.ok)
+      return HOST_CODES.includes(answer.error.code)
+        ? { ok: false, error: answer.error as Failure<HostCode> }
+        : this.unreachable(answer.error)
     const parsed = v.safeParse(schema, answer.value, { abortEarly: true })
-    return parsed.success ? ok(parsed.output) : this.unreachable({ code: 'internal', message: 'its keeper answered something else than was asked.' })
+    return parsed.success
+      ? ok(parsed.output)
+      : this.unreachable({ code: 'internal', message: 'its keeper answered something else than was asked.' })
   }
 
   private unreachable({ code, message, hint }: Failure): Result<never, OutOfReach> {
-    return fail(isOutOfReach(code) ? code : 'unreachable', message.split(/[ :]/, 1)[0] === this.name ? message : `${this.name}: ${message}`, hint)
+    return fail(
+      isOutOfReach(code) ? code : 'unreachable',
+      message.split(/[ :]/, 1)[0] === this.name ? message : `${this.name}: ${message}`,
+      hint,
+    )
   }
 
   /** A keeper that goes on saying what cannot be read is not listened to for a while. */
@@ -262,7 +359,9 @@ export class RemoteHost implements Host {
     if (this.unread < UNREAD_MAX) return
     this.unread = 0
     this.shunnedUntilMs = performance.now() + SHUNNED_MS
-    this.options.log.warn(`The keeper on ${this.name} says what cannot be read. It is asked again in ${SHUNNED_MS / 1000} s.`)
+    this.options.log.warn(
+      `The keeper on ${this.name} says what cannot be read. It is asked again in ${SHUNNED_MS / 1000} s.`,
+    )
     this.close()
   }
 

@@ -1,8 +1,17 @@
-/** The members of a sharded cluster, made up: they share one table, elect at once, and move slots when a test says so. */
+/**
+ * The members of a sharded cluster, made up: they share one table, elect at once, and move slots when a test says so.
+ */
 import type { GroupControl, ToAgent } from '../../../../contract/agent'
 import { present } from '../../../../core/base'
 import type { ControlOutcome } from '../../../../core/machine'
-import type { GroupObservation, Move, MoveProgress, NodeObservation, PreparedBrief, ShardTable } from '../../../../core/observation'
+import type {
+  GroupObservation,
+  Move,
+  MoveProgress,
+  NodeObservation,
+  PreparedBrief,
+  ShardTable,
+} from '../../../../core/observation'
 import { changeTable, decodeTableChange, isUnfinished, slotsIn, type TableChange } from '../../../../core/shards'
 import { askedSandbox, FakeAgent, madeUpHome, said, wordOf } from '../agents.fixture'
 import type { SandboxOptions } from '../owner'
@@ -31,21 +40,24 @@ export class Fleet {
 
   /** Takes every move that is not over through these states. */
   advance(states: readonly Move['state'][], failure: Move['failure'] = null): void {
-    for (const { id } of this.table.moves.filter(isUnfinished)) for (const state of states) this.change({ kind: 'move-state', id, state, failure })
+    for (const { id } of this.table.moves.filter(isUnfinished))
+      for (const state of states) this.change({ kind: 'move-state', id, state, failure })
   }
 
   leaderOf(group: number): string | null {
-    const voters = [...this.members.get(group) ?? []].flatMap(([id, votes]) => (votes ? [id] : []))
+    const voters = [...(this.members.get(group) ?? [])].flatMap(([id, votes]) => (votes ? [id] : []))
     const up = voters.filter((id) => this.up.has(id))
     const chosen = this.leaders.get(group) ?? this.table.groups.find(({ id }) => id === group)?.preferredLeader
-    return 2 * up.length > voters.length ? up.find((id) => id === chosen) ?? up[0] ?? null : null
+    return 2 * up.length > voters.length ? (up.find((id) => id === chosen) ?? up[0] ?? null) : null
   }
 
   start({ nodeId, members, forced, shards }: Extract<ToAgent, { kind: 'start-node' }>): void {
     this.table ??= present(shards, 'the shards').firstTable
-    if (!this.members.has(0)) this.members.set(0, new Map(members.map((each) => [each.nodeId, each.member !== 'learner'])))
-    const groups = [...(forced ? [{ group: 0, ...forced }] : []), ...shards?.forced ?? []]
-    for (const { group, members: left } of groups) this.members.set(group, new Map(left.map((each) => [each.nodeId, each.nodeId === nodeId])))
+    if (!this.members.has(0))
+      this.members.set(0, new Map(members.map((each) => [each.nodeId, each.member !== 'learner'])))
+    const groups = [...(forced ? [{ group: 0, ...forced }] : []), ...(shards?.forced ?? [])]
+    for (const { group, members: left } of groups)
+      this.members.set(group, new Map(left.map((each) => [each.nodeId, each.nodeId === nodeId])))
     this.story.push(`${nodeId} starts${groups.map(({ group }) => `, forced in ${group}`).join('')}`)
     this.up.add(nodeId)
   }
@@ -53,36 +65,76 @@ export class Fleet {
   control(nodeId: string, { control, group: named = 0 }: GroupControl): ControlOutcome {
     const group = Number(named)
     const members = this.members.get(group)
-    if (members === undefined || this.leaderOf(group) !== nodeId) return { kind: 'not-leader', leaderId: this.leaderOf(group) }
-    if (control.kind === 'change-table') return this.change(present(decodeTableChange(Buffer.from(control.command, 'base64')), 'a change'))
+    if (members === undefined || this.leaderOf(group) !== nodeId)
+      return { kind: 'not-leader', leaderId: this.leaderOf(group) }
+    if (control.kind === 'change-table')
+      return this.change(present(decodeTableChange(Buffer.from(control.command, 'base64')), 'a change'))
     if (control.kind === 'transfer-leadership') {
-      this.leaders.set(group, control.to ?? [...members].find(([id, votes]) => votes && id !== nodeId && this.up.has(id))?.[0] ?? nodeId)
+      this.leaders.set(
+        group,
+        control.to ?? [...members].find(([id, votes]) => votes && id !== nodeId && this.up.has(id))?.[0] ?? nodeId,
+      )
       this.story.push(`${nodeId} hands on ${group}`)
-    } else for (const each of control.changes) void (each.kind === 'remove' ? members.delete(each.id) : members.set(each.id, each.member === 'voter'))
+    } else
+      for (const each of control.changes)
+        void (each.kind === 'remove' ? members.delete(each.id) : members.set(each.id, each.member === 'voter'))
     return { kind: 'done' }
   }
 
   word(nodeId: string): NodeObservation {
     for (const { id, wanted } of this.table.groups) {
-      if (!this.members.has(id) || (this.leaderOf(id) !== null && wanted.every((each) => this.up.has(each)))) this.members.set(id, new Map(wanted.map((each) => [each, true])))
+      if (!this.members.has(id) || (this.leaderOf(id) !== null && wanted.every((each) => this.up.has(each))))
+        this.members.set(id, new Map(wanted.map((each) => [each, true])))
     }
     const groups = [0, ...this.table.groups.map(({ id }) => id)].filter((id) => this.members.get(id)?.has(nodeId))
     return { ...said, nodeId, groups: groups.map((id) => this.wordIn(nodeId, id)) }
   }
 
   private wordIn(nodeId: string, id: number): GroupObservation {
-    const members = [...this.members.get(id) ?? []].map(([each, votes]) => [each, votes ? 'voter' : 'learner'] as const)
-    const plain = present(wordOf(nodeId, this.leaderOf(id), members, this.behind.has(`${nodeId}/${id}`) ? 90n : 100n).groups[0], 'a group')
+    const members = [...(this.members.get(id) ?? [])].map(
+      ([each, votes]) => [each, votes ? 'voter' : 'learner'] as const,
+    )
+    const plain = present(
+      wordOf(nodeId, this.leaderOf(id), members, this.behind.has(`${nodeId}/${id}`) ? 90n : 100n).groups[0],
+      'a group',
+    )
     const word = { ...plain, log: { ...plain.log, last: plain.log.applied } }
-    if (id === 0) return { ...word, groupId: 'configuration', kind: 'meta', placement: { table: this.table, progress: this.progress } }
-    const [slots, prepared] = [this.table.groups.find((each) => each.id === id)?.slots ?? '', this.prepared.get(id) ?? []]
+    if (id === 0)
+      return {
+        ...word,
+        groupId: 'configuration',
+        kind: 'meta',
+        placement: { table: this.table, progress: this.progress },
+      }
+    const [slots, prepared] = [
+      this.table.groups.find((each) => each.id === id)?.slots ?? '',
+      this.prepared.get(id) ?? [],
+    ]
     const { length: keys } = slotsIn(slots)
-    return { ...word, groupId: String(id), kind: 'shard', shard: { slots, keys, bytes: 1_000 * keys, prepared, preparedCount: prepared.length, lastWaitedMs: null, sagas: [] } }
+    return {
+      ...word,
+      groupId: String(id),
+      kind: 'shard',
+      shard: {
+        slots,
+        keys,
+        bytes: 1_000 * keys,
+        prepared,
+        preparedCount: prepared.length,
+        lastWaitedMs: null,
+        sagas: [],
+      },
+    }
   }
 }
 
 /** A running cluster. `open` makes another console on its folder. */
-export async function startShop(atEnd: Parameters<typeof madeUpHome>[0], nodes: number, shards: number, heard: Partial<SandboxOptions> = {}) {
+export async function startShop(
+  atEnd: Parameters<typeof madeUpHome>[0],
+  nodes: number,
+  shards: number,
+  heard: Partial<SandboxOptions> = {},
+) {
   const fleet = new Fleet()
   class Member extends FakeAgent {
     override post(message: ToAgent): void {

@@ -15,20 +15,36 @@ export function slotProgress(): (placement: PlacementObservation, nowMs: number)
   return ({ table: { groups, moves }, progress }, nowMs) => {
     const shareOf = ({ id, state }: Move): number => {
       const { copiedBytes = 0, totalBytes = 0 } = progress.find((each) => each.id === id) ?? {}
-      return state === 'done' || state === 'ending' ? 1 : state === 'moving' && totalBytes > 0 ? Math.min(1, copiedBytes / totalBytes) : 0
+      return state === 'done' || state === 'ending'
+        ? 1
+        : state === 'moving' && totalBytes > 0
+          ? Math.min(1, copiedBytes / totalBytes)
+          : 0
     }
     const [slots, copied] = [slotsOf(moves), moves.reduce((sum, move) => sum + shareOf(move) * slotsOf([move]), 0)]
     first ??= { copied, atMs: nowMs }
-    const waitsFor = progress.find((each) => each.waitsFor !== null && moves.some((move) => move.id === each.id && isUnfinished(move)))?.waitsFor ?? null
-    const isGoing = waitsFor === null && copied > first.copied && copied < slots && moves.every(({ failure }) => failure === null)
+    const waitsFor =
+      progress.find((each) => each.waitsFor !== null && moves.some((move) => move.id === each.id && isUnfinished(move)))
+        ?.waitsFor ?? null
+    const isGoing =
+      waitsFor === null && copied > first.copied && copied < slots && moves.every(({ failure }) => failure === null)
     const leftMs = isGoing ? Math.round(((nowMs - first.atMs) * (slots - copied)) / (copied - first.copied)) : null
     const ending = moves.some(isUnfinished) ? undefined : groups.find(({ isLeaving }) => isLeaving)
-    return { slots, slotsMoved: slotsOf(moves.filter(({ state }) => state === 'done' || state === 'ending')), leftMs, waitsFor, ...(ending && { endingGroup: ending.id }) }
+    return {
+      slots,
+      slotsMoved: slotsOf(moves.filter(({ state }) => state === 'done' || state === 'ending')),
+      leftMs,
+      waitsFor,
+      ...(ending && { endingGroup: ending.id }),
+    }
   }
 }
 
 const ADVICE: Readonly<Record<Exclude<MoveFailure, 'cancelled'>, string>> = {
-  'no-space': 'Free space on the members of the target.', 'too-fast': 'Lower the rate of writes to these slots.', differs: 'Look at the disks of both groups.', 'group-lost': 'Look at the groups.',
+  'no-space': 'Free space on the members of the target.',
+  'too-fast': 'Lower the rate of writes to these slots.',
+  differs: 'Look at the disks of both groups.',
+  'group-lost': 'Look at the groups.',
 }
 
 /** How a plan has ended whose moves are all over. */
@@ -39,7 +55,11 @@ export function endOf(table: ShardTable): Result<'done' | 'cancelled', 'taken-ba
   const { from, to, failure } = first
   if (failure === null || failure === 'cancelled') return ok('cancelled')
   const moved = `${slotsOf(moves.filter(({ state }) => state === 'done'))} of ${slotsOf(moves)} slots have moved.`
-  return fail('taken-back', `The move from group ${from} to group ${to} was taken back: ${ENGLISH[`shards.failure.${failure}`]}. ${moved}`, `${ADVICE[failure]} Then go on with --continue.`)
+  return fail(
+    'taken-back',
+    `The move from group ${from} to group ${to} was taken back: ${ENGLISH[`shards.failure.${failure}`]}. ${moved}`,
+    `${ADVICE[failure]} Then go on with --continue.`,
+  )
 }
 
 /** What the console waits for. `isStuck`: the members cannot end it as they are. */
@@ -54,7 +74,9 @@ export function hindranceOf(group: Group, wanted: readonly string[], answering: 
   const name = groupInWords(group.id)
   if (group.leaderId === null) return { text: `${name} has no leader, so it cannot change its members.`, isStuck: true }
   const silent = wanted.find((each) => !group.voters.includes(each) && !answering.includes(each))
-  return silent === undefined ? { text: `${name} has not copied its data to ${wanted.join(', ')}.`, isStuck: false } : { text: `${name} waits for ${silent}, which does not answer.`, isStuck: true }
+  return silent === undefined
+    ? { text: `${name} has not copied its data to ${wanted.join(', ')}.`, isStuck: false }
+    : { text: `${name} waits for ${silent}, which does not answer.`, isStuck: true }
 }
 
 /** Returns a function that is true once the same hindrance has lasted too long. */
@@ -62,6 +84,9 @@ export function patience(): (hindrance: Hindrance) => boolean {
   let same: { readonly text: string; readonly sinceMs: number } | undefined
   return ({ text, isStuck }) => {
     if (same?.text !== text) same = { text, sinceMs: performance.now() }
-    return performance.now() - same.sinceMs >= (isStuck ? SANDBOX_LIMITS.replaceChangeTimeoutMs : SANDBOX_LIMITS.replicaCopyTimeoutMs)
+    return (
+      performance.now() - same.sinceMs >=
+      (isStuck ? SANDBOX_LIMITS.replaceChangeTimeoutMs : SANDBOX_LIMITS.replicaCopyTimeoutMs)
+    )
   }
 }

@@ -1,13 +1,15 @@
 /**
- * What `ssh` asks a person. It runs a script for each question (SSH_ASKPASS), which speaks to us over the standard error that it has from `ssh`: a
- * pair of sockets without a name, which nobody else can open. So an answer is in no file, no argument and no environment.
+ * What `ssh` asks a person. It runs a script for each question (SSH_ASKPASS), which speaks to us over the standard
+ * error that it has from `ssh`: a pair of sockets without a name, which nobody else can open. So an answer is in no
+ * file, no argument and no environment.
  */
 import type { Questions } from '../../connection'
 import type { HostSettings } from '../../settings'
 
 /**
- * `head` reads the answer, so that no shell variable holds it. It fails and is tried again where another program, such as a ProxyCommand, has made the
- * shared standard error non-blocking. A question to which nobody answers (`none`) is only shown.
+ * `head` reads the answer, so that no shell variable holds it. It fails and is tried again where another program, such
+ * as a ProxyCommand, has made the shared standard error non-blocking. A question to which nobody answers (`none`) is
+ * only shown.
  */
 export const ASK_SCRIPT = `#!/bin/sh
 printf '\\n%s %s %s\\n%s\\n%s\\n' "$QUORATE_ASKS" "$PPID" "\${SSH_ASKPASS_PROMPT:-text}" "$1" "$QUORATE_ASKS" >&2
@@ -33,7 +35,9 @@ export class QuestionFinder {
     this.mark = mark
   }
 
-  /** Returns a question with its last line, null where the line belongs to one, and the line itself where it does not. */
+  /**
+   * Returns a question with its last line, null where the line belongs to one, and the line itself where it does not.
+   */
   take(line: string): Asked | string | null {
     if (this.asked === null) {
       const [mark, process = '', kind = ''] = line.split(' ')
@@ -63,15 +67,42 @@ export interface AskOptions {
 }
 
 /** Returns the answer, or null if nobody gives one. */
-export async function answerTo(text: string, isRepeated: boolean, { questions, settings, find, marksServers, acceptNew }: AskOptions): Promise<string | null> {
+export async function answerTo(
+  text: string,
+  isRepeated: boolean,
+  { questions, settings, find, marksServers, acceptNew }: AskOptions,
+): Promise<string | null> {
   const [, known] = /^The authenticity of host '(.+?)(?: \(.*\))?' can't be established/.exec(text) ?? []
   if (known !== undefined) {
     const [, type = '', fingerprint = ''] = /^(\S+) key fingerprint is (SHA256:[\w+/]+)/m.exec(text) ?? []
-    const { name: host, user, address, port, via, userKnownHostsFiles: [file = ''] } = find(known)
-    const mayTrust = acceptNew || (await questions.newKey({ host, user, address, port, via, type: type === 'ECDSA' ? 'ecdsa-sha2' : `ssh-${type.toLowerCase()}`, fingerprint, file }))
+    const {
+      name: host,
+      user,
+      address,
+      port,
+      via,
+      userKnownHostsFiles: [file = ''],
+    } = find(known)
+    const mayTrust =
+      acceptNew ||
+      (await questions.newKey({
+        host,
+        user,
+        address,
+        port,
+        via,
+        type: type === 'ECDSA' ? 'ecdsa-sha2' : `ssh-${type.toLowerCase()}`,
+        fingerprint,
+        file,
+      }))
     return mayTrust ? 'yes' : 'no'
   }
-  const secret = (kind: 'password' | 'passphrase' | 'answer', about: string, host = settings.name): Promise<string | null> => questions.secret({ kind, host, text: about.slice(0, TEXT_CHARACTERS_MAX), isVisible: false, isRepeated })
+  const secret = (
+    kind: 'password' | 'passphrase' | 'answer',
+    about: string,
+    host = settings.name,
+  ): Promise<string | null> =>
+    questions.secret({ kind, host, text: about.slice(0, TEXT_CHARACTERS_MAX), isVisible: false, isRepeated })
   if (!marksServers) return secret('answer', text)
   const [, keyFile] = /^Enter passphrase for (?:key )?'?(.+?)'?: ?$/.exec(text) ?? []
   if (keyFile !== undefined) return secret('passphrase', keyFile)

@@ -5,14 +5,20 @@ import type { RemoteProcess } from '../../connection'
 import { SSH_LIMITS } from '../../limits'
 import { ProcessStream } from './process-stream'
 
-/** Without the shared connection nothing else is tried. No configuration is read again, so none of its commands runs again. */
+/**
+ * Without the shared connection nothing else is tried. No configuration is read again, so none of its commands runs
+ * again.
+ */
 const sharedOnly = (socket: string): readonly string[] => ['-F', 'none', '-S', socket, '-o', 'ProxyCommand=false']
 
 /** What `ssh -v` writes once the server has opened the channel. What follows on standard error is the host's. */
 const OPENED = /master session id: \d+\r?\n/
 
 /** Returns `timeout` or `refused` if there is no channel, with what `ssh` said. */
-export function openChannel(socket: string, args: readonly string[]): Promise<Result<RemoteProcess, 'timeout' | 'refused'>> {
+export function openChannel(
+  socket: string,
+  args: readonly string[],
+): Promise<Result<RemoteProcess, 'timeout' | 'refused'>> {
   return new Promise((resolve) => {
     const child = spawn('ssh', [...sharedOnly(socket), '-v', ...args], { stdio: ['pipe', 'pipe', 'pipe'] })
     const stream = new ProcessStream(child)
@@ -38,6 +44,10 @@ export function openChannel(socket: string, args: readonly string[]): Promise<Re
 
 /** Joins a socket file here to one on the host. `ssh -W` knows addresses only. Returns false if that is not allowed. */
 export function joinFiles(socket: string, near: string, far: string): Promise<boolean> {
-  const child = spawn('ssh', [...sharedOnly(socket), '-O', 'forward', '-L', `${near}:${far.replace(/[\\:]/g, String.raw`\$&`)}`, '--', 'host'], { stdio: 'ignore', timeout: SSH_LIMITS.channelTimeoutMs })
+  const child = spawn(
+    'ssh',
+    [...sharedOnly(socket), '-O', 'forward', '-L', `${near}:${far.replace(/[\\:]/g, String.raw`\$&`)}`, '--', 'host'],
+    { stdio: 'ignore', timeout: SSH_LIMITS.channelTimeoutMs },
+  )
   return new Promise((resolve) => child.once('error', () => resolve(false)).once('exit', (code) => resolve(code === 0)))
 }

@@ -1,7 +1,10 @@
 import type { ChildProcessByStdio } from 'node:child_process'
 import { Duplex, type Readable, type Writable } from 'node:stream'
 
-/** Standard input and output of a process as one stream. It ends with the process, once everything has been read; destroying it ends the process. */
+/**
+ * Standard input and output of a process as one stream. It ends with the process, once everything has been read;
+ * destroying it ends the process.
+ */
 export class ProcessStream extends Duplex {
   private readonly process: ChildProcessByStdio<Writable, Readable, Readable>
 
@@ -9,7 +12,10 @@ export class ProcessStream extends Duplex {
     super({ allowHalfOpen: false })
     this.process = process
     process.stdin.on('error', () => undefined)
-    process.stdout.on('error', () => undefined).on('data', (data: Buffer) => void (this.push(data) || process.stdout.pause())).once('close', () => this.push(null))
+    process.stdout
+      .on('error', () => undefined)
+      .on('data', (data: Buffer) => void (this.push(data) || process.stdout.pause()))
+      .once('close', () => this.push(null))
     // The caller that destroys it has asked for the end, and hears of it by `close`.
     this.on('error', () => undefined)
   }

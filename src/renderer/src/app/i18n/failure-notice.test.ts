@@ -5,7 +5,11 @@ import { useFailure } from '../../composables'
 import { FailureNotice } from '../../ui'
 import { createAppI18n, setLanguage } from './index'
 
-const failure = { code: 'port-in-use', message: 'Port 2379 on 127.0.0.1 is in use by process 12.', hint: 'End that process.' }
+const failure = {
+  code: 'port-in-use',
+  message: 'Port 2379 on 127.0.0.1 is in use by process 12.',
+  hint: 'End that process.',
+}
 
 async function shown(language: 'en' | 'zh-CN', given = failure): Promise<ReturnType<typeof mount>> {
   const i18n = createAppI18n()
@@ -29,6 +33,10 @@ it('is told in Chinese by its code, with the facts in English beside it', async 
   expect(notice.get('[lang=en]').text()).toBe('Port 2379 on 127.0.0.1 is in use by process 12.')
 })
 it('keeps English to itself where it has no facts, and all of it where the code is not known', async () => {
-  expect((await shown('zh-CN', { ...failure, code: 'not-running', message: 'The cluster is not running.' })).find('[lang=en]').exists()).toBe(false)
+  expect(
+    (await shown('zh-CN', { ...failure, code: 'not-running', message: 'The cluster is not running.' }))
+      .find('[lang=en]')
+      .exists(),
+  ).toBe(false)
   expect((await shown('zh-CN', { ...failure, code: 'novel' })).get('[lang=en]').text()).toContain('End that process.')
 })

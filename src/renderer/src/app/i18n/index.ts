@@ -7,7 +7,10 @@ import { nestable } from './sentence-keys'
 export type Language = 'en' | 'zh-CN'
 
 type Catalogue = typeof english
-const prepared = (catalogue: Catalogue): Catalogue => ({ ...catalogue, sentences: nestable(catalogue.sentences) as Catalogue['sentences'] })
+const prepared = (catalogue: Catalogue): Catalogue => ({
+  ...catalogue,
+  sentences: nestable(catalogue.sentences) as Catalogue['sentences'],
+})
 
 /** The best of the languages that the system prefers. */
 export function systemLanguage(preferred: readonly string[] = navigator.languages): Language {
@@ -18,7 +21,14 @@ export function systemLanguage(preferred: readonly string[] = navigator.language
 export type AppI18n = I18n<Record<string, Catalogue>, Record<never, never>, Record<never, never>, string, false>
 
 export function createAppI18n(): AppI18n {
-  return createI18n({ legacy: false, locale: 'en', fallbackLocale: 'en', messages: { en: prepared(english) }, missingWarn: false, fallbackWarn: false }) as unknown as AppI18n
+  return createI18n({
+    legacy: false,
+    locale: 'en',
+    fallbackLocale: 'en',
+    messages: { en: prepared(english) },
+    missingWarn: false,
+    fallbackWarn: false,
+  }) as unknown as AppI18n
 }
 
 export async function setLanguage(i18n: AppI18n, language: Language): Promise<void> {

@@ -12,13 +12,36 @@ const { t } = useI18n()
 const hosts = useHosts()
 const question = computed(() => hosts.questions[0] ?? null)
 const more = computed(() => hosts.questions.length - 1)
-const answer = (text: string | null, keep = false): void => { if (question.value) hosts.answer(question.value.id, text, keep) }
+const answer = (text: string | null, keep = false): void => {
+  if (question.value) hosts.answer(question.value.id, text, keep)
+}
 </script>
 
 <template>
-  <NewKeyDialog v-if="question?.kind === 'new-key'" :key="question.id" :question="question" :more="more" @answer="answer" />
-  <CommandsDialog v-else-if="question?.kind === 'commands'" :key="question.id" :question="question" :more="more" @answer="answer" />
-  <Dialog v-else-if="question?.kind === 'touch'" :key="question.id" :open="true" stays :width-px="440" :title="t('hosts.touch.title')" :description="t('hosts.touch.text', { host: question.host })" @update:open="answer(null)">
+  <NewKeyDialog
+    v-if="question?.kind === 'new-key'"
+    :key="question.id"
+    :question="question"
+    :more="more"
+    @answer="answer"
+  />
+  <CommandsDialog
+    v-else-if="question?.kind === 'commands'"
+    :key="question.id"
+    :question="question"
+    :more="more"
+    @answer="answer"
+  />
+  <Dialog
+    v-else-if="question?.kind === 'touch'"
+    :key="question.id"
+    :open="true"
+    stays
+    :width-px="440"
+    :title="t('hosts.touch.title')"
+    :description="t('hosts.touch.text', { host: question.host })"
+    @update:open="answer(null)"
+  >
     <p class="key">{{ question.text }}</p>
     <template #foot><Button @press="answer(null)">{{ t('hosts.touch.hide') }}</Button></template>
   </Dialog>
@@ -26,5 +49,9 @@ const answer = (text: string | null, keep = false): void => { if (question.value
 </template>
 
 <style scoped>
-.key { color: var(--text-2); font-size: var(--text-s); overflow-wrap: anywhere; }
+.key {
+  color: var(--text-2);
+  font-size: var(--text-s);
+  overflow-wrap: anywhere;
+}
 </style>

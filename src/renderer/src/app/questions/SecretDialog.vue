@@ -20,11 +20,27 @@ const give = (): void => emit('answer', secret.value, keep.value)
 </script>
 
 <template>
-  <Dialog :open="true" stays :width-px="440" :title="t(`hosts.secret.${kind}.title`, { host })" @update:open="emit('answer', null)">
+  <Dialog
+    :open="true"
+    stays
+    :width-px="440"
+    :title="t(`hosts.secret.${kind}.title`, { host })"
+    @update:open="emit('answer', null)"
+  >
     <div class="parts">
       <p class="about" :class="kind">{{ text }}</p>
-      <Field :label="t(`hosts.secret.${kind}.label`)" :hint="t(keep ? 'hosts.secret.kept' : `hosts.secret.${kind}.hint`)" :error="isRepeated ? t(`hosts.secret.${kind}.wrong`) : null">
-        <TextInput v-model="secret" :type="isVisible ? 'text' : 'password'" autocomplete="off" :maxlength="SECRET_CHARACTERS_MAX" @enter="give" />
+      <Field
+        :label="t(`hosts.secret.${kind}.label`)"
+        :hint="t(keep ? 'hosts.secret.kept' : `hosts.secret.${kind}.hint`)"
+        :error="isRepeated ? t(`hosts.secret.${kind}.wrong`) : null"
+      >
+        <TextInput
+          v-model="secret"
+          :type="isVisible ? 'text' : 'password'"
+          autocomplete="off"
+          :maxlength="SECRET_CHARACTERS_MAX"
+          @enter="give"
+        />
       </Field>
       <Checkbox v-if="mayKeep" v-model="keep" :label="t('hosts.secret.keep')" />
     </div>
@@ -37,9 +53,27 @@ const give = (): void => emit('answer', secret.value, keep.value)
 </template>
 
 <style scoped>
-.parts { display: grid; gap: var(--space-3); }
-.about { max-height: 30vh; overflow: auto; color: var(--text-2); white-space: pre-line; overflow-wrap: anywhere; }
+.parts {
+  display: grid;
+  gap: var(--space-3);
+}
+.about {
+  max-height: 30vh;
+  overflow: auto;
+  color: var(--text-2);
+  white-space: pre-line;
+  overflow-wrap: anywhere;
+}
 /* In the server's own words. */
-.about.answer { padding: var(--space-2) var(--space-3); border-left: 3px solid var(--line-strong); background: var(--surface-1); }
-.more { margin-right: auto; align-self: center; color: var(--text-3); font-size: var(--text-s); }
+.about.answer {
+  padding: var(--space-2) var(--space-3);
+  border-left: 3px solid var(--line-strong);
+  background: var(--surface-1);
+}
+.more {
+  margin-right: auto;
+  align-self: center;
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
 </style>

@@ -5,7 +5,8 @@ const CHARACTERS = 43
 const PREFIX = 'SHA256:'
 
 /** In fours, without the prefix: easier to read aloud. */
-export const groupsOf = (fingerprint: string): readonly string[] => fingerprint.replace(PREFIX, '').match(/.{1,4}/g) ?? []
+export const groupsOf = (fingerprint: string): readonly string[] =>
+  fingerprint.replace(PREFIX, '').match(/.{1,4}/g) ?? []
 
 /** `part`: right so far, but not whole. `other`: not a SHA-256 fingerprint at all. */
 export type Comparison = 'none' | 'same' | 'part' | 'different' | 'other'
@@ -22,4 +23,5 @@ export function compare(pasted: string, fingerprint: string): Comparison {
 }
 
 /** Where OpenSSH keeps the public half of a host's key of this type. */
-export const keyFileOf = (type: string): string => `/etc/ssh/ssh_host_${type.startsWith('ecdsa') ? 'ecdsa' : type.replace(/^ssh-/, '')}_key.pub`
+export const keyFileOf = (type: string): string =>
+  `/etc/ssh/ssh_host_${type.startsWith('ecdsa') ? 'ecdsa' : type.replace(/^ssh-/, '')}_key.pub`

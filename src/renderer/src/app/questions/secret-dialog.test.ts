@@ -9,13 +9,28 @@ import { UiRoot } from '../../ui'
 import { createAppI18n } from '../i18n'
 import SecretDialog from './SecretDialog.vue'
 
-it.each([['password', 'system', true], ['password', 'memory-only', false], ['answer', 'system', false]] as const)('a %s, where secrets are kept by: %s, may be remembered: %s', async (kind, secretStore, mayKeep) => {
+it.each([
+  ['password', 'system', true],
+  ['password', 'memory-only', false],
+  ['answer', 'system', false],
+] as const)('a %s, where secrets are kept by: %s, may be remembered: %s', async (kind, secretStore, mayKeep) => {
   const fake = createFakeConsole('one', false)
   const client = createConsoleClient(fake.connector)
   const question = { kind, id: '1', host: 'db1', text: 'ops@10.0.0.5', isVisible: false, isRepeated: false }
   const answers: unknown[][] = []
-  const dialog = () => h(SecretDialog, { question, more: 0, onAnswer: (...answer: unknown[]) => void answers.push(answer) })
-  const wrapper = mount(UiRoot, { slots: { default: dialog }, attachTo: document.body, global: { plugins: [{ install: (app: App) => provideConsole(app, client) }, createPinia(), createAppI18n() as unknown as Plugin] } })
+  const dialog = () =>
+    h(SecretDialog, { question, more: 0, onAnswer: (...answer: unknown[]) => void answers.push(answer) })
+  const wrapper = mount(UiRoot, {
+    slots: { default: dialog },
+    attachTo: document.body,
+    global: {
+      plugins: [
+        { install: (app: App) => provideConsole(app, client) },
+        createPinia(),
+        createAppI18n() as unknown as Plugin,
+      ],
+    },
+  })
   onTestFinished(() => {
     wrapper.unmount()
     client.close()

@@ -16,12 +16,16 @@ const tellFailure = useFailure()
 const clusterId = props.cluster.id
 const form = reactive({ user: '', password: '' })
 const { run: read, value: status } = useRequest(() => client.call('canary.status', { clusterId }))
-void read().then(() => { form.user ||= status.value?.user ?? '' })
+void read().then(() => {
+  form.user ||= status.value?.user ?? ''
+})
 
 const { run, busy, failure } = useRequest((signal, isOn: boolean) => {
   const user = form.user.trim() || (form.password === '' ? undefined : props.engine.defaultUser)
   const auth = user === undefined ? null : { user, password: form.password }
-  return isOn ? client.call('canary.start', { clusterId, auth }, { signal, timeoutMs: CANARY_TIMEOUT_MS }) : client.call('canary.stop', { clusterId })
+  return isOn
+    ? client.call('canary.start', { clusterId, auth }, { signal, timeoutMs: CANARY_TIMEOUT_MS })
+    : client.call('canary.stop', { clusterId })
 })
 async function finish(isOn: boolean): Promise<void> {
   if ((await run(isOn))?.ok) emit('close')
@@ -29,21 +33,37 @@ async function finish(isOn: boolean): Promise<void> {
 </script>
 
 <template>
-  <Dialog :open="true" :title="t('canary.title', { name: cluster.name })" :description="t('canary.text', { target: engine.canaryTarget })" @update:open="emit('close')">
+  <Dialog
+    :open="true"
+    :title="t('canary.title', { name: cluster.name })"
+    :description="t('canary.text', { target: engine.canaryTarget })"
+    @update:open="emit('close')"
+  >
     <div class="fields">
-      <p v-if="status?.isOn" role="status">{{ t('canary.isOn') }} {{ status.isInMemory ? t('canary.inMemory') : '' }}</p>
-      <Field :label="t('canary.user')" :hint="t('canary.userHint')"><TextInput v-model="form.user" autocomplete="off" :maxlength="256" @enter="finish(true)" /></Field>
-      <Field :label="t('canary.password')"><TextInput v-model="form.password" type="password" autocomplete="off" @enter="finish(true)" /></Field>
+      <p v-if="status?.isOn" role="status">
+        {{ t('canary.isOn') }} {{ status.isInMemory ? t('canary.inMemory') : '' }}
+      </p>
+      <Field :label="t('canary.user')" :hint="t('canary.userHint')"
+        ><TextInput v-model="form.user" autocomplete="off" :maxlength="256" @enter="finish(true)"
+      /></Field>
+      <Field :label="t('canary.password')"
+        ><TextInput v-model="form.password" type="password" autocomplete="off" @enter="finish(true)"
+      /></Field>
       <FailureNotice v-if="failure" :words="tellFailure(failure)" />
     </div>
     <template #foot>
       <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>
       <Button v-if="status?.isOn" @press="finish(false)">{{ t('canary.off') }}</Button>
-      <Button variant="primary" :busy="busy" @press="finish(true)">{{ t(status?.isOn ? 'canary.again' : 'canary.on') }}</Button>
+      <Button variant="primary" :busy="busy" @press="finish(true)">{{
+        t(status?.isOn ? 'canary.again' : 'canary.on')
+      }}</Button>
     </template>
   </Dialog>
 </template>
 
 <style scoped>
-.fields { display: grid; gap: var(--space-3); }
+.fields {
+  display: grid;
+  gap: var(--space-3);
+}
 </style>

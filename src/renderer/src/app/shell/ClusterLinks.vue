@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** Under the summary of an attached cluster: where applications reach its leader, and the cluster that it depends on or seems to. */
+/**
+ * Under the summary of an attached cluster: where applications reach its leader, and the cluster that it depends on or
+ * seems to.
+ */
 import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
@@ -15,14 +18,24 @@ const clusters = useClusters()
 const toasts = useToasts()
 const { moment } = useClusterMoment(() => props.cluster.id)
 const derivation = useDerivation(() => props.cluster.id)
-const leader = computed(() => moment.value?.observations.find(({ nodeId }) => derivation.value && nodeId === soleLeaderOf(derivation.value)))
-const dependency = computed(() => clusters.byId(moment.value?.observations.find((each) => each.dependency)?.dependency?.clusterId ?? ''))
+const leader = computed(() =>
+  moment.value?.observations.find(({ nodeId }) => derivation.value && nodeId === soleLeaderOf(derivation.value)),
+)
+const dependency = computed(() =>
+  clusters.byId(moment.value?.observations.find((each) => each.dependency)?.dependency?.clusterId ?? ''),
+)
 
-const { run: search, value: found } = useRequest((signal) => client.call('dependencies.get', { clusterId: props.cluster.id }, { signal }))
-watch([() => props.cluster.id, () => clusters.list?.length], () => {
-  found.value = null
-  if (!props.cluster.isManaged) void search()
-}, { immediate: true })
+const { run: search, value: found } = useRequest((signal) =>
+  client.call('dependencies.get', { clusterId: props.cluster.id }, { signal }),
+)
+watch(
+  [() => props.cluster.id, () => clusters.list?.length],
+  () => {
+    found.value = null
+    if (!props.cluster.isManaged) void search()
+  },
+  { immediate: true },
+)
 const suggested = computed(() => clusters.byId(found.value?.suggested ?? ''))
 
 async function accept(on: string): Promise<void> {
@@ -38,13 +51,33 @@ async function accept(on: string): Promise<void> {
       {{ t('clientAddress.leader', { name: leader.name }) }} <span class="mono">{{ leader.clientAddress }}</span>
       <CopyButton bare :text="leader.clientAddress" :label="t('member.copy', { what: t('clientAddress.title') })" />
     </span>
-    <span v-if="dependency">{{ t('depends.on') }} <RouterLink :to="{ name: 'topology', params: { clusterId: dependency.id } }">{{ dependency.name }}</RouterLink></span>
-    <span v-else-if="suggested">{{ t('depends.suggested', { name: suggested.name }) }} <Button size="s" @press="accept(suggested.id)">{{ t('depends.accept') }}</Button></span>
+    <span v-if="dependency"
+      >{{ t('depends.on') }}
+      <RouterLink :to="{ name: 'topology', params: { clusterId: dependency.id } }">{{
+        dependency.name
+      }}</RouterLink></span
+    >
+    <span v-else-if="suggested"
+      >{{ t('depends.suggested', { name: suggested.name }) }}
+      <Button size="s" @press="accept(suggested.id)">{{ t('depends.accept') }}</Button></span
+    >
   </p>
 </template>
 
 <style scoped>
 /* The line keeps its height without a leader, so that the page does not jump in a failover. */
-.links { display: flex; flex-wrap: wrap; align-items: center; gap: 0 var(--space-4); min-height: var(--control-s); font-size: var(--text-s); color: var(--text-2); }
-.links > span { display: inline-flex; align-items: center; gap: var(--space-1); }
+.links {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 0 var(--space-4);
+  min-height: var(--control-s);
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
+.links > span {
+  display: inline-flex;
+  align-items: center;
+  gap: var(--space-1);
+}
 </style>

@@ -21,7 +21,9 @@ const router = useRouter()
 const client = useConsole()
 const toasts = useToasts()
 const tellFailure = useFailure()
-const asking = ref<'rename' | 'group' | 'address' | 'delete' | 'detach' | 'stop' | 'prometheus' | 'canary' | 'depends' | null>(null)
+const asking = ref<
+  'rename' | 'group' | 'address' | 'delete' | 'detach' | 'stop' | 'prometheus' | 'canary' | 'depends' | null
+>(null)
 const engines = useEngines()
 const engine = computed(() => engines.value.find(({ id }) => id === props.cluster.kind))
 const sources = useSources()
@@ -37,22 +39,37 @@ const entries = computed<MenuEntry[]>(() => [
   ...(sources.engines.includes(props.cluster.kind) ? [{ id: 'prometheus', text: t('prometheus.menu') }] : []),
   ...(isSandbox.value
     ? [
-        { id: props.cluster.paused ? 'start' : 'stop', text: props.cluster.paused ? t('shell.menu.start') : t('shell.menu.stop'), separatorBefore: true },
+        {
+          id: props.cluster.paused ? 'start' : 'stop',
+          text: props.cluster.paused ? t('shell.menu.start') : t('shell.menu.stop'),
+          separatorBefore: true,
+        },
         { id: 'delete', text: t('shell.menu.delete'), danger: true },
       ]
     : [
-        ...(engine.value?.canaryTarget === undefined ? [] : [{ id: 'canary', text: t('canary.menu') }]), { id: 'depends', text: t('depends.menu') },
-        { id: 'credentials', text: t('shell.menu.credentials'), separatorBefore: true }, { id: 'address', text: t('attach.member.add') }, { id: 'detach', text: t('shell.menu.detach'), danger: true },
+        ...(engine.value?.canaryTarget === undefined ? [] : [{ id: 'canary', text: t('canary.menu') }]),
+        { id: 'depends', text: t('depends.menu') },
+        { id: 'credentials', text: t('shell.menu.credentials'), separatorBefore: true },
+        { id: 'address', text: t('attach.member.add') },
+        { id: 'detach', text: t('shell.menu.detach'), danger: true },
       ]),
 ])
-useCommands(() => entries.value.map((entry) => ({ id: `cluster.${entry.id}`, text: entry.text, group: props.cluster.name, run: () => choose(entry.id) })))
+useCommands(() =>
+  entries.value.map((entry) => ({
+    id: `cluster.${entry.id}`,
+    text: entry.text,
+    group: props.cluster.name,
+    run: () => choose(entry.id),
+  })),
+)
 
 function choose(id: string): void {
   error.value = null
   deleteHistory.value = false
   newName.value = id === 'group' ? (props.cluster.group ?? '') : props.cluster.name
   const clusterId = props.cluster.id
-  if (id === 'mark') void tryTo(client.call('clusters.mark', { clusterId, critical: !props.cluster.critical }), t('shell.failed.mark'))
+  if (id === 'mark')
+    void tryTo(client.call('clusters.mark', { clusterId, critical: !props.cluster.critical }), t('shell.failed.mark'))
   else if (id === 'start') void tryTo(client.call('sandbox.start', { clusterId }), t('shell.failed.start'))
   else if (id === 'credentials') void router.push({ name: 'credentials', params: { clusterId } })
   else asking.value = id as typeof asking.value
@@ -78,50 +95,100 @@ function rename(): void {
   if (name === '' || name.length > NAME_MAX) error.value = t('shell.rename.tooLong')
   else void perform(client.call('clusters.rename', { clusterId: props.cluster.id, name }), false)
 }
-const regroup = (): void => void perform(client.call('clusters.group', { clusterId: props.cluster.id, group: newName.value.trim() || null }), false)
+const regroup = (): void =>
+  void perform(
+    client.call('clusters.group', { clusterId: props.cluster.id, group: newName.value.trim() || null }),
+    false,
+  )
 function confirmed(): void {
   const clusterId = props.cluster.id
-  if (asking.value === 'delete') void perform(client.call('sandbox.delete', { clusterId, name: props.cluster.name }), true)
-  else if (asking.value === 'detach') void perform(client.call('engines.detach', { clusterId, deleteHistory: deleteHistory.value }), true)
+  if (asking.value === 'delete')
+    void perform(client.call('sandbox.delete', { clusterId, name: props.cluster.name }), true)
+  else if (asking.value === 'detach')
+    void perform(client.call('engines.detach', { clusterId, deleteHistory: deleteHistory.value }), true)
   else void perform(client.call('sandbox.stop', { clusterId }), false)
 }
-const dangerous = computed(() => (asking.value === 'delete' || asking.value === 'detach' || asking.value === 'stop' ? asking.value : null))
-const setOpen = (open: boolean): void => { if (!open) asking.value = null }
+const dangerous = computed(() =>
+  asking.value === 'delete' || asking.value === 'detach' || asking.value === 'stop' ? asking.value : null,
+)
+const setOpen = (open: boolean): void => {
+  if (!open) asking.value = null
+}
 </script>
 
 <template>
   <DropdownMenu :entries="entries" @choose="choose">
     <template #trigger>
-      <button class="trigger" type="button" :aria-label="t('shell.menu.label', { name: cluster.name })" :title="t('shell.menu.label', { name: cluster.name })"><EllipsisVertical :size="16" aria-hidden="true" /></button>
+      <button
+        class="trigger"
+        type="button"
+        :aria-label="t('shell.menu.label', { name: cluster.name })"
+        :title="t('shell.menu.label', { name: cluster.name })"
+      >
+        <EllipsisVertical :size="16" aria-hidden="true" />
+      </button>
     </template>
   </DropdownMenu>
   <Dialog :open="asking === 'rename'" :title="t('shell.rename.title', { name: cluster.name })" @update:open="setOpen">
-    <Field :label="t('shell.rename.label')" :error="error"><TextInput v-model="newName" :maxlength="NAME_MAX" @enter="rename" /></Field>
+    <Field :label="t('shell.rename.label')" :error="error"
+      ><TextInput v-model="newName" :maxlength="NAME_MAX" @enter="rename"
+    /></Field>
     <template #foot>
       <Button @press="asking = null">{{ t('ui.cancel') }}</Button>
       <Button variant="primary" :busy="busy" @press="rename">{{ t('shell.rename.save') }}</Button>
     </template>
   </Dialog>
   <Dialog :open="asking === 'group'" :title="t('overview.group.title', { name: cluster.name })" @update:open="setOpen">
-    <Field :label="t('overview.group.label')" :hint="t('overview.group.hint')" :error="error"><TextInput v-model="newName" :maxlength="NAME_MAX" @enter="regroup" /></Field>
+    <Field :label="t('overview.group.label')" :hint="t('overview.group.hint')" :error="error"
+      ><TextInput v-model="newName" :maxlength="NAME_MAX" @enter="regroup"
+    /></Field>
     <template #foot>
       <Button @press="asking = null">{{ t('ui.cancel') }}</Button>
       <Button variant="primary" :busy="busy" @press="regroup">{{ t('overview.group.save') }}</Button>
     </template>
   </Dialog>
   <PrometheusDialog v-if="asking === 'prometheus'" :key="cluster.id" :cluster="cluster" @close="asking = null" />
-  <CanaryDialog v-if="asking === 'canary' && engine" :key="cluster.id" :cluster="cluster" :engine="engine" @close="asking = null" />
+  <CanaryDialog
+    v-if="asking === 'canary' && engine"
+    :key="cluster.id"
+    :cluster="cluster"
+    :engine="engine"
+    @close="asking = null"
+  />
   <DependsDialog v-if="asking === 'depends'" :key="cluster.id" :cluster="cluster" @close="asking = null" />
   <AddEndpointDialog v-if="asking === 'address'" :cluster-id="cluster.id" @close="asking = null" />
   <ConfirmDialog
-    v-if="dangerous" :open="true" :title="t(`shell.${dangerous}.title`, { name: cluster.name })" :description="t(`shell.${dangerous}.text`)" :confirm="t(`shell.${dangerous}.confirm`)"
-    :type-name="dangerous === 'delete' || cluster.critical ? cluster.name : undefined" :busy="busy" :error="error" @update:open="setOpen" @confirm="confirmed"
+    v-if="dangerous"
+    :open="true"
+    :title="t(`shell.${dangerous}.title`, { name: cluster.name })"
+    :description="t(`shell.${dangerous}.text`)"
+    :confirm="t(`shell.${dangerous}.confirm`)"
+    :type-name="dangerous === 'delete' || cluster.critical ? cluster.name : undefined"
+    :busy="busy"
+    :error="error"
+    @update:open="setOpen"
+    @confirm="confirmed"
   >
     <Checkbox v-if="dangerous === 'detach'" v-model="deleteHistory" :label="t('shell.detach.deleteHistory')" />
   </ConfirmDialog>
 </template>
 
 <style scoped>
-.trigger { display: grid; place-items: center; width: var(--control-m); height: var(--control-m); margin-left: auto; padding: 0; border: 0; border-radius: var(--radius-m); background: transparent; color: var(--text-2); }
-.trigger:hover, .trigger[data-state='open'] { background: var(--surface-hover); color: var(--text-1); }
+.trigger {
+  display: grid;
+  place-items: center;
+  width: var(--control-m);
+  height: var(--control-m);
+  margin-left: auto;
+  padding: 0;
+  border: 0;
+  border-radius: var(--radius-m);
+  background: transparent;
+  color: var(--text-2);
+}
+.trigger:hover,
+.trigger[data-state='open'] {
+  background: var(--surface-hover);
+  color: var(--text-1);
+}
 </style>

@@ -16,19 +16,33 @@ const clusterId = props.cluster.id
 /** Empty: none. */
 const chosen = ref('')
 const { run: read, value: found } = useRequest(() => client.call('dependencies.get', { clusterId }))
-void read().then(() => { chosen.value ||= found.value?.on ?? found.value?.suggested ?? '' })
+void read().then(() => {
+  chosen.value ||= found.value?.on ?? found.value?.suggested ?? ''
+})
 const suggested = computed(() => clusters.byId(found.value?.suggested ?? ''))
-const options = computed(() => [{ value: '', text: t('depends.none') }, ...(clusters.list ?? []).flatMap(({ id, name }) => (id === clusterId ? [] : [{ value: id, text: name }]))])
+const options = computed(() => [
+  { value: '', text: t('depends.none') },
+  ...(clusters.list ?? []).flatMap(({ id, name }) => (id === clusterId ? [] : [{ value: id, text: name }])),
+])
 
-const { run, busy, failure } = useRequest(() => client.call('dependencies.set', { clusterId, on: chosen.value || null }))
+const { run, busy, failure } = useRequest(() =>
+  client.call('dependencies.set', { clusterId, on: chosen.value || null }),
+)
 async function save(): Promise<void> {
   if ((await run())?.ok) emit('close')
 }
 </script>
 
 <template>
-  <Dialog :open="true" :title="t('depends.title', { name: cluster.name })" :description="t('depends.text')" @update:open="emit('close')">
-    <Field :label="t('depends.label')" :hint="suggested ? t('depends.suggested', { name: suggested.name }) : undefined"><Select v-model="chosen" :options="options" /></Field>
+  <Dialog
+    :open="true"
+    :title="t('depends.title', { name: cluster.name })"
+    :description="t('depends.text')"
+    @update:open="emit('close')"
+  >
+    <Field :label="t('depends.label')" :hint="suggested ? t('depends.suggested', { name: suggested.name }) : undefined"
+      ><Select v-model="chosen" :options="options"
+    /></Field>
     <FailureNotice v-if="failure" :words="tellFailure(failure)" />
     <template #foot>
       <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>

@@ -23,7 +23,12 @@ function retry(): void {
   attempt.value += 1
 }
 // A page that opens a group in its drawer stays as it is.
-watch(() => JSON.stringify([route.path, route.hash, { ...route.query, group: undefined }]), () => { if (failure.value || !route.meta.ownAddress) retry() })
+watch(
+  () => JSON.stringify([route.path, route.hash, { ...route.query, group: undefined }]),
+  () => {
+    if (failure.value || !route.meta.ownAddress) retry()
+  },
+)
 const reload = (): void => location.reload()
 </script>
 
@@ -47,9 +52,34 @@ const reload = (): void => location.reload()
 </template>
 
 <style scoped>
-.failure { display: grid; gap: var(--space-2); max-width: 720px; margin: 8vh auto; padding: var(--space-6); color: var(--text-1); }
-.text { color: var(--text-2); }
-.actions { display: flex; flex-wrap: wrap; gap: var(--space-2); margin: var(--space-2) 0; }
-summary { color: var(--text-2); }
-pre { max-height: 40vh; overflow: auto; padding: var(--space-3); border: 1px solid var(--line); border-radius: var(--radius-m); background: var(--surface-2); white-space: pre-wrap; overflow-wrap: anywhere; }
+.failure {
+  display: grid;
+  gap: var(--space-2);
+  max-width: 720px;
+  margin: 8vh auto;
+  padding: var(--space-6);
+  color: var(--text-1);
+}
+.text {
+  color: var(--text-2);
+}
+.actions {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-2);
+  margin: var(--space-2) 0;
+}
+summary {
+  color: var(--text-2);
+}
+pre {
+  max-height: 40vh;
+  overflow: auto;
+  padding: var(--space-3);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
+  background: var(--surface-2);
+  white-space: pre-wrap;
+  overflow-wrap: anywhere;
+}
 </style>

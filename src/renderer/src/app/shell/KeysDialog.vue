@@ -25,7 +25,10 @@ const groups = computed(() => {
       <section v-for="[name, bindings] in groups" :key="name">
         <h3>{{ name }}</h3>
         <dl>
-          <div v-for="binding in bindings" :key="binding.keys" class="row"><dt>{{ binding.text }}</dt><dd><KeyHint :keys="binding.shown ?? binding.keys" /></dd></div>
+          <div v-for="binding in bindings" :key="binding.keys" class="row">
+            <dt>{{ binding.text }}</dt>
+            <dd><KeyHint :keys="binding.shown ?? binding.keys" /></dd>
+          </div>
         </dl>
       </section>
     </div>
@@ -33,8 +36,23 @@ const groups = computed(() => {
 </template>
 
 <style scoped>
-.groups { columns: 2 260px; column-gap: var(--space-6); }
-section { break-inside: avoid; padding-bottom: var(--space-4); }
-h3 { padding-bottom: var(--space-1); border-bottom: 1px solid var(--line); }
-.row { display: flex; align-items: center; justify-content: space-between; gap: var(--space-3); min-height: 28px; }
+.groups {
+  columns: 2 260px;
+  column-gap: var(--space-6);
+}
+section {
+  break-inside: avoid;
+  padding-bottom: var(--space-4);
+}
+h3 {
+  padding-bottom: var(--space-1);
+  border-bottom: 1px solid var(--line);
+}
+.row {
+  display: flex;
+  align-items: center;
+  justify-content: space-between;
+  gap: var(--space-3);
+  min-height: 28px;
+}
 </style>

@@ -9,5 +9,7 @@ const router = useRouter()
 </script>
 
 <template>
-  <EmptyState :title="t('shell.error.title')"><Button @press="router.push('/')">{{ t('shell.error.overview') }}</Button></EmptyState>
+  <EmptyState :title="t('shell.error.title')"
+    ><Button @press="router.push('/')">{{ t('shell.error.overview') }}</Button></EmptyState
+  >
 </template>

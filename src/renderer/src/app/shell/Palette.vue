@@ -17,7 +17,10 @@ const id = useId()
 const list = useTemplateRef<HTMLElement>('list')
 const textOf = (command: Command): string => `${command.text} ${command.group} ${command.words ?? ''}`
 const found = computed(() => fuzzyFilter(query.value, palette.commands, textOf).slice(0, SHOWN_MAX))
-watch(open, () => { query.value = ''; active.value = 0 })
+watch(open, () => {
+  query.value = ''
+  active.value = 0
+})
 watch(query, () => (active.value = 0))
 
 function run(command: Command | undefined): void {
@@ -27,7 +30,12 @@ function run(command: Command | undefined): void {
 }
 function onKey(event: KeyboardEvent): void {
   const last = found.value.length - 1
-  const to = { ArrowDown: active.value >= last ? 0 : active.value + 1, ArrowUp: active.value <= 0 ? last : active.value - 1, PageDown: Math.min(last, active.value + 8), PageUp: Math.max(0, active.value - 8) }[event.key]
+  const to = {
+    ArrowDown: active.value >= last ? 0 : active.value + 1,
+    ArrowUp: active.value <= 0 ? last : active.value - 1,
+    PageDown: Math.min(last, active.value + 8),
+    PageUp: Math.max(0, active.value - 8),
+  }[event.key]
   if (to !== undefined) {
     event.preventDefault()
     active.value = to
@@ -48,14 +56,31 @@ function onKey(event: KeyboardEvent): void {
         <div class="palette-search">
           <Search :size="16" aria-hidden="true" />
           <input
-            v-model="query" type="text" role="combobox" aria-expanded="true" aria-autocomplete="list" :aria-controls="`${id}-list`" :aria-activedescendant="found[active] ? `${id}-${active}` : undefined"
-            :aria-label="t('shell.palette.placeholder')" :placeholder="t('shell.palette.placeholder')" autocomplete="off" spellcheck="false" @keydown="onKey"
-          >
+            v-model="query"
+            type="text"
+            role="combobox"
+            aria-expanded="true"
+            aria-autocomplete="list"
+            :aria-controls="`${id}-list`"
+            :aria-activedescendant="found[active] ? `${id}-${active}` : undefined"
+            :aria-label="t('shell.palette.placeholder')"
+            :placeholder="t('shell.palette.placeholder')"
+            autocomplete="off"
+            spellcheck="false"
+            @keydown="onKey"
+          />
         </div>
         <ul :id="`${id}-list`" ref="list" class="palette-list" role="listbox" :aria-label="t('shell.palette.title')">
           <li
-            v-for="(command, at) in found" :id="`${id}-${at}`" :key="command.id" role="option" class="palette-item" :class="{ danger: command.danger }" :aria-selected="at === active"
-            @pointermove="active = at" @click="run(command)"
+            v-for="(command, at) in found"
+            :id="`${id}-${at}`"
+            :key="command.id"
+            role="option"
+            class="palette-item"
+            :class="{ danger: command.danger }"
+            :aria-selected="at === active"
+            @pointermove="active = at"
+            @click="run(command)"
           >
             <span class="palette-text">{{ command.text }}</span>
             <span class="palette-group">{{ command.group }}</span>
@@ -72,16 +97,70 @@ function onKey(event: KeyboardEvent): void {
 <style>
 @layer base, ui;
 @layer ui {
-  .q-dialog.palette-dialog { top: 14vh; transform: translateX(-50%); width: min(620px, calc(100vw - 24px)); max-height: 66vh; overflow: hidden; }
-  .palette-search { display: flex; align-items: center; gap: var(--space-2); padding: 0 var(--space-4); border-bottom: 1px solid var(--line); color: var(--text-3); }
-  .palette-search input { flex: 1; height: 46px; min-width: 0; border: 0; background: transparent; color: var(--text-1); font-size: var(--text-l); outline: none; }
-  .palette-search input::placeholder { color: var(--text-3); opacity: 1; }
-  .palette-list { overflow: auto; padding: var(--space-1); }
-  .palette-item { display: flex; align-items: center; gap: var(--space-3); min-height: 32px; padding: 0 var(--space-3); border-radius: var(--radius-m); cursor: default; }
-  .palette-item[aria-selected='true'] { background: var(--surface-selected); }
-  .palette-item.danger .palette-text { color: var(--danger); }
-  .palette-text { flex: 1; min-width: 0; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
-  .palette-group { color: var(--text-3); font-size: var(--text-s); white-space: nowrap; }
-  .palette-none { padding: var(--space-4); color: var(--text-2); text-align: center; }
+  .q-dialog.palette-dialog {
+    top: 14vh;
+    transform: translateX(-50%);
+    width: min(620px, calc(100vw - 24px));
+    max-height: 66vh;
+    overflow: hidden;
+  }
+  .palette-search {
+    display: flex;
+    align-items: center;
+    gap: var(--space-2);
+    padding: 0 var(--space-4);
+    border-bottom: 1px solid var(--line);
+    color: var(--text-3);
+  }
+  .palette-search input {
+    flex: 1;
+    height: 46px;
+    min-width: 0;
+    border: 0;
+    background: transparent;
+    color: var(--text-1);
+    font-size: var(--text-l);
+    outline: none;
+  }
+  .palette-search input::placeholder {
+    color: var(--text-3);
+    opacity: 1;
+  }
+  .palette-list {
+    overflow: auto;
+    padding: var(--space-1);
+  }
+  .palette-item {
+    display: flex;
+    align-items: center;
+    gap: var(--space-3);
+    min-height: 32px;
+    padding: 0 var(--space-3);
+    border-radius: var(--radius-m);
+    cursor: default;
+  }
+  .palette-item[aria-selected='true'] {
+    background: var(--surface-selected);
+  }
+  .palette-item.danger .palette-text {
+    color: var(--danger);
+  }
+  .palette-text {
+    flex: 1;
+    min-width: 0;
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  .palette-group {
+    color: var(--text-3);
+    font-size: var(--text-s);
+    white-space: nowrap;
+  }
+  .palette-none {
+    padding: var(--space-4);
+    color: var(--text-2);
+    text-align: center;
+  }
 }
 </style>

@@ -18,23 +18,57 @@ const format = useFormat()
 const tellFailure = useFailure()
 const clusterId = props.cluster.id
 const named = useSources().of(clusterId)
-const form = reactive({ url: named?.url ?? '', selector: named?.selector ?? '', isThroughHost: named?.isThroughHost ?? false, user: named?.user ?? '', ca: named?.ca ?? '', secret: '' })
+const form = reactive({
+  url: named?.url ?? '',
+  selector: named?.selector ?? '',
+  isThroughHost: named?.isThroughHost ?? false,
+  user: named?.user ?? '',
+  ca: named?.ca ?? '',
+  secret: '',
+})
 const via = ref<string>()
 void client.call('engines.target', { clusterId }).then((told) => {
   via.value = told.ok ? told.value.target.via : undefined
   if (named === null && via.value !== undefined) form.isThroughHost = true
 })
 
-const source = computed(() => ({ url: form.url.trim(), selector: form.selector.trim(), isThroughHost: form.isThroughHost, user: form.user.trim(), ca: form.ca.trim() }))
+const source = computed(() => ({
+  url: form.url.trim(),
+  selector: form.selector.trim(),
+  isThroughHost: form.isThroughHost,
+  user: form.user.trim(),
+  ca: form.ca.trim(),
+}))
 /** The console uses the secret that it holds only for the same server and user. */
-const holdsSecret = computed(() => (named?.secretHeld === 'kept' || named?.secretHeld === 'memory') && (['url', 'user', 'isThroughHost', 'ca'] as const).every((field) => named[field] === source.value[field]))
-const secretHint = computed(() => (holdsSecret.value ? 'held' : named?.secretHeld === 'missing' ? 'missing' : system.status?.secretStore === 'system' ? 'kept' : 'memory'))
-const input = () => ({ clusterId, source: source.value, secret: form.secret === '' && holdsSecret.value ? null : form.secret })
+const holdsSecret = computed(
+  () =>
+    (named?.secretHeld === 'kept' || named?.secretHeld === 'memory') &&
+    (['url', 'user', 'isThroughHost', 'ca'] as const).every((field) => named[field] === source.value[field]),
+)
+const secretHint = computed(() =>
+  holdsSecret.value
+    ? 'held'
+    : named?.secretHeld === 'missing'
+      ? 'missing'
+      : system.status?.secretStore === 'system'
+        ? 'kept'
+        : 'memory',
+)
+const input = () => ({
+  clusterId,
+  source: source.value,
+  secret: form.secret === '' && holdsSecret.value ? null : form.secret,
+})
 const isTried = ref(false)
-const wrong = computed(() => ({ url: !PROMETHEUS_URL.test(source.value.url), selector: !LABEL_SELECTOR.test(source.value.selector) }))
+const wrong = computed(() => ({
+  url: !PROMETHEUS_URL.test(source.value.url),
+  selector: !LABEL_SELECTOR.test(source.value.selector),
+}))
 
 const check = useRequest((signal) => client.call('prometheus.check', input(), { signal }))
-const change = useRequest<[boolean], unknown>((_signal, isRemoved) => (isRemoved ? client.call('prometheus.remove', { clusterId }) : client.call('prometheus.set', input())))
+const change = useRequest<[boolean], unknown>((_signal, isRemoved) =>
+  isRemoved ? client.call('prometheus.remove', { clusterId }) : client.call('prometheus.set', input()),
+)
 const failure = computed(() => change.failure.value ?? check.failure.value)
 watch(form, () => {
   check.cancel()
@@ -49,26 +83,56 @@ async function finish(isRemoved: boolean): Promise<void> {
 }
 function wordsOn({ instances, isAmbiguous, sinceMs, metrics }: MemberFound): string {
   if (sinceMs === null) return t('prometheus.notFound')
-  return t(isAmbiguous ? 'prometheus.ambiguous' : 'prometheus.found', { instances: instances.join(', '), since: format.value.dateTime(sinceMs), count: metrics.length })
+  return t(isAmbiguous ? 'prometheus.ambiguous' : 'prometheus.found', {
+    instances: instances.join(', '),
+    since: format.value.dateTime(sinceMs),
+    count: metrics.length,
+  })
 }
 </script>
 
 <template>
-  <Dialog :open="true" stays :width-px="600" :title="t('prometheus.title', { name: cluster.name })" :description="t('prometheus.text')" @update:open="emit('close')">
+  <Dialog
+    :open="true"
+    stays
+    :width-px="600"
+    :title="t('prometheus.title', { name: cluster.name })"
+    :description="t('prometheus.text')"
+    @update:open="emit('close')"
+  >
     <div class="fields">
-      <Field :label="t('prometheus.url')" :error="isTried && wrong.url ? t('prometheus.urlRule') : ''"><TextInput v-model="form.url" mono :placeholder="EXAMPLES.url" /></Field>
-      <Field v-if="via !== undefined" inline :label="t('prometheus.through', { host: via })"><Switch v-model="form.isThroughHost" /></Field>
-      <Field v-if="/^https/i.test(source.url)" :label="t('prometheus.ca')" :hint="t('prometheus.caHint')"><TextInput v-model="form.ca" mono /></Field>
-      <Field :label="t('prometheus.selector')" :hint="t('prometheus.selectorHint')" :error="isTried && wrong.selector ? t('prometheus.selectorRule') : ''">
+      <Field :label="t('prometheus.url')" :error="isTried && wrong.url ? t('prometheus.urlRule') : ''"
+        ><TextInput v-model="form.url" mono :placeholder="EXAMPLES.url"
+      /></Field>
+      <Field v-if="via !== undefined" inline :label="t('prometheus.through', { host: via })"
+        ><Switch v-model="form.isThroughHost"
+      /></Field>
+      <Field v-if="/^https/i.test(source.url)" :label="t('prometheus.ca')" :hint="t('prometheus.caHint')"
+        ><TextInput v-model="form.ca" mono
+      /></Field>
+      <Field
+        :label="t('prometheus.selector')"
+        :hint="t('prometheus.selectorHint')"
+        :error="isTried && wrong.selector ? t('prometheus.selectorRule') : ''"
+      >
         <TextInput v-model="form.selector" mono :maxlength="1000" :placeholder="EXAMPLES.selector" />
       </Field>
       <div class="login">
-        <Field :label="t('prometheus.user')" :hint="t('prometheus.userHint')"><TextInput v-model="form.user" autocomplete="off" /></Field>
-        <Field :label="t(source.user === '' ? 'prometheus.token' : 'prometheus.password')" :hint="t(`prometheus.secret.${secretHint}`)"><TextInput v-model="form.secret" type="password" autocomplete="off" /></Field>
+        <Field :label="t('prometheus.user')" :hint="t('prometheus.userHint')"
+          ><TextInput v-model="form.user" autocomplete="off"
+        /></Field>
+        <Field
+          :label="t(source.user === '' ? 'prometheus.token' : 'prometheus.password')"
+          :hint="t(`prometheus.secret.${secretHint}`)"
+          ><TextInput v-model="form.secret" type="password" autocomplete="off"
+        /></Field>
       </div>
       <FailureNotice v-if="failure" :words="tellFailure(failure)" />
       <dl v-else-if="check.value.value" class="found" role="status">
-        <template v-for="(member, at) of check.value.value" :key="at"><dt>{{ member.name }}</dt><dd :title="member.metrics.join(', ')">{{ wordsOn(member) }}</dd></template>
+        <template v-for="(member, at) of check.value.value" :key="at"
+          ><dt>{{ member.name }}</dt>
+          <dd :title="member.metrics.join(', ')">{{ wordsOn(member) }}</dd></template
+        >
       </dl>
     </div>
     <template #foot>
@@ -81,8 +145,23 @@ function wordsOn({ instances, isAmbiguous, sinceMs, metrics }: MemberFound): str
 </template>
 
 <style scoped>
-.fields { display: grid; gap: var(--space-3); }
-.login { display: grid; grid-template-columns: 1fr 1fr; align-items: start; gap: var(--space-3); }
-.found { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: var(--space-2) var(--space-4); overflow-wrap: anywhere; }
-dt { font-weight: var(--weight-medium); }
+.fields {
+  display: grid;
+  gap: var(--space-3);
+}
+.login {
+  display: grid;
+  grid-template-columns: 1fr 1fr;
+  align-items: start;
+  gap: var(--space-3);
+}
+.found {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr);
+  gap: var(--space-2) var(--space-4);
+  overflow-wrap: anywhere;
+}
+dt {
+  font-weight: var(--weight-medium);
+}
 </style>

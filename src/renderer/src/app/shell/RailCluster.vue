@@ -17,41 +17,117 @@ useSight(() => cluster.value.id, 'row')
 const status = computed(() => ranking.statusOf(cluster.value.id))
 const state = computed(() => status.value?.state ?? 'unknown')
 const sentence = computed(() => (status.value ? tell(status.value.sentence) : t('shell.header.waiting')))
-const standing = computed(() => (ranking.isLoading(cluster.value.id) ? 'loading' : props.ranked.isSilenced ? 'silenced' : props.ranked.need))
+const standing = computed(() =>
+  ranking.isLoading(cluster.value.id) ? 'loading' : props.ranked.isSilenced ? 'silenced' : props.ranked.need,
+)
 const open = computed(() => incidents.countOf(cluster.value.id))
-const label = computed(() => [
-  `${cluster.value.name}: ${state.value === 'stopped' ? t('ui.states.stopped') : t(standing.value === 'loading' ? 'page.loading' : `overview.needs.${standing.value}`)}`,
-  ...(open.value > 0 ? [t('overview.open', { n: open.value }, open.value)] : []),
-].join(', '))
+const label = computed(() =>
+  [
+    `${cluster.value.name}: ${state.value === 'stopped' ? t('ui.states.stopped') : t(standing.value === 'loading' ? 'page.loading' : `overview.needs.${standing.value}`)}`,
+    ...(open.value > 0 ? [t('overview.open', { n: open.value }, open.value)] : []),
+  ].join(', '),
+)
 </script>
 
 <template>
   <Tooltip side="right">
     <RouterLink
-      class="cluster" :class="[standing, { current, critical: cluster.critical }]" :to="{ name: 'topology', params: { clusterId: cluster.id } }" :aria-label="label"
-      :aria-current="current ? 'page' : undefined" draggable="false"
+      class="cluster"
+      :class="[standing, { current, critical: cluster.critical }]"
+      :to="{ name: 'topology', params: { clusterId: cluster.id } }"
+      :aria-label="label"
+      :aria-current="current ? 'page' : undefined"
+      draggable="false"
     >
       <span class="initials" :data-text="initials" aria-hidden="true" />
-      <NeedMark v-if="standing !== 'loading'" class="mark" :need="ranked.need" :state="state" :is-silenced="ranked.isSilenced" :size-px="15" />
+      <NeedMark
+        v-if="standing !== 'loading'"
+        class="mark"
+        :need="ranked.need"
+        :state="state"
+        :is-silenced="ranked.isSilenced"
+        :size-px="15"
+      />
       <span v-if="open > 1" class="count" :data-text="open" aria-hidden="true" />
     </RouterLink>
-    <template #content>
-      <strong>{{ cluster.name }}</strong><br>{{ sentence }}
-    </template>
+    <template #content> <strong>{{ cluster.name }}</strong><br />{{ sentence }} </template>
   </Tooltip>
 </template>
 
 <style scoped>
-.cluster { position: relative; display: grid; place-items: center; width: 36px; height: 36px; border: 1px solid var(--line-strong); border-radius: var(--radius-l); background: var(--surface-2); color: var(--text-1); }
-.cluster:hover { background: var(--surface-hover); text-decoration: none; }
-.cluster:focus-visible { border-radius: var(--radius-l); }
-.current { border-color: var(--text-1); }
-.current::before { content: ''; position: absolute; left: -10px; top: 6px; bottom: 6px; width: 3px; border-radius: 0 2px 2px 0; background: var(--text-1); }
-.needs-you { color: var(--state-lost); border-color: var(--state-lost); background: var(--state-lost-soft); }
-.watch { color: var(--state-risk); border-color: var(--state-risk); }
-.initials { font-size: var(--text-s); font-weight: var(--weight-strong); letter-spacing: 0.01em; }
-.initials::before, .count::before { content: attr(data-text); }
-.critical .initials { box-shadow: 0 2px 0 var(--danger); }
-.mark { position: absolute; right: -6px; bottom: -5px; border-radius: 50%; padding: 1px; background: var(--surface-0); }
-.count { position: absolute; right: -6px; top: -5px; min-width: 15px; height: 15px; padding: 0 3px; border-radius: var(--radius-round); font-size: 0.625rem; font-weight: var(--weight-strong); line-height: 15px; text-align: center; color: var(--surface-2); background: var(--text-2); }
+.cluster {
+  position: relative;
+  display: grid;
+  place-items: center;
+  width: 36px;
+  height: 36px;
+  border: 1px solid var(--line-strong);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+  color: var(--text-1);
+}
+.cluster:hover {
+  background: var(--surface-hover);
+  text-decoration: none;
+}
+.cluster:focus-visible {
+  border-radius: var(--radius-l);
+}
+.current {
+  border-color: var(--text-1);
+}
+.current::before {
+  content: '';
+  position: absolute;
+  left: -10px;
+  top: 6px;
+  bottom: 6px;
+  width: 3px;
+  border-radius: 0 2px 2px 0;
+  background: var(--text-1);
+}
+.needs-you {
+  color: var(--state-lost);
+  border-color: var(--state-lost);
+  background: var(--state-lost-soft);
+}
+.watch {
+  color: var(--state-risk);
+  border-color: var(--state-risk);
+}
+.initials {
+  font-size: var(--text-s);
+  font-weight: var(--weight-strong);
+  letter-spacing: 0.01em;
+}
+.initials::before,
+.count::before {
+  content: attr(data-text);
+}
+.critical .initials {
+  box-shadow: 0 2px 0 var(--danger);
+}
+.mark {
+  position: absolute;
+  right: -6px;
+  bottom: -5px;
+  border-radius: 50%;
+  padding: 1px;
+  background: var(--surface-0);
+}
+.count {
+  position: absolute;
+  right: -6px;
+  top: -5px;
+  min-width: 15px;
+  height: 15px;
+  padding: 0 3px;
+  border-radius: var(--radius-round);
+  font-size: 0.625rem;
+  font-weight: var(--weight-strong);
+  line-height: 15px;
+  text-align: center;
+  color: var(--surface-2);
+  background: var(--text-2);
+}
 </style>

@@ -32,7 +32,13 @@ useShellCommands({ openPalette: () => (paletteOpen.value = true), openKeys: () =
 useScenarioCommands(paletteOpen)
 
 const clusterId = computed(() => String(route.params['clusterId'] ?? ''))
-const TITLES: Readonly<Record<string, string>> = { settings: 'shell.rail.settings', attach: 'shell.rail.attach', hosts: 'hosts.page.title', theory: 'shell.rail.theory', 'take-up': 'hosts.takeUp.title' }
+const TITLES: Readonly<Record<string, string>> = {
+  settings: 'shell.rail.settings',
+  attach: 'shell.rail.attach',
+  hosts: 'hosts.page.title',
+  theory: 'shell.rail.theory',
+  'take-up': 'hosts.takeUp.title',
+}
 const title = computed(() => {
   const cluster = clusters.byId(clusterId.value)
   const status = cluster && ranking.statusOf(cluster.id)
@@ -52,7 +58,12 @@ const skip = (): void => page.value?.focus()
     <main id="page" ref="page" class="page" tabindex="-1">
       <ErrorBoundary>
         <RouterView v-if="ready" v-slot="{ Component }"><component :is="Component" :key="clusterId" /></RouterView>
-        <div v-else class="waiting"><LoadingState :rows="6" :text="connection.state === 'connected' ? t('shell.connection.connected') : t('shell.connection.waiting')" /></div>
+        <div v-else class="waiting">
+          <LoadingState
+            :rows="6"
+            :text="connection.state === 'connected' ? t('shell.connection.connected') : t('shell.connection.waiting')"
+          />
+        </div>
       </ErrorBoundary>
     </main>
     <Drawer />
@@ -67,14 +78,54 @@ const skip = (): void => page.value?.focus()
 
 <style scoped>
 .shell {
-  display: grid; height: 100%; min-width: 0; background: var(--surface-1);
-  grid-template: 'rail bands bands' auto 'rail page drawer' minmax(0, 1fr) 'time time time' auto / auto minmax(0, 1fr) auto;
+  display: grid;
+  height: 100%;
+  min-width: 0;
+  background: var(--surface-1);
+  grid-template: 'rail bands bands' auto 'rail page drawer' minmax(0, 1fr) 'time time time' auto / auto minmax(
+      0,
+      1fr
+    ) auto;
 }
-.page { grid-area: page; min-width: 0; min-height: 0; overflow: auto; }
-.page:focus-visible { outline: none; }
-.status-bar { grid-area: time; display: flex; align-items: center; justify-content: flex-end; height: 32px; padding: 0 var(--space-3); border-top: 1px solid var(--line); background: var(--surface-0); }
-.tooltips { position: absolute; width: 0; height: 0; }
-.waiting { padding: var(--space-6); max-width: 760px; }
-.skip { position: absolute; left: -999px; top: var(--space-2); z-index: var(--z-toast); padding: var(--space-2) var(--space-3); background: var(--surface-3); border: 1px solid var(--line-strong); border-radius: var(--radius-m); }
-.skip:focus { left: var(--space-2); }
+.page {
+  grid-area: page;
+  min-width: 0;
+  min-height: 0;
+  overflow: auto;
+}
+.page:focus-visible {
+  outline: none;
+}
+.status-bar {
+  grid-area: time;
+  display: flex;
+  align-items: center;
+  justify-content: flex-end;
+  height: 32px;
+  padding: 0 var(--space-3);
+  border-top: 1px solid var(--line);
+  background: var(--surface-0);
+}
+.tooltips {
+  position: absolute;
+  width: 0;
+  height: 0;
+}
+.waiting {
+  padding: var(--space-6);
+  max-width: 760px;
+}
+.skip {
+  position: absolute;
+  left: -999px;
+  top: var(--space-2);
+  z-index: var(--z-toast);
+  padding: var(--space-2) var(--space-3);
+  background: var(--surface-3);
+  border: 1px solid var(--line-strong);
+  border-radius: var(--radius-m);
+}
+.skip:focus {
+  left: var(--space-2);
+}
 </style>

@@ -14,27 +14,63 @@ const clusterCount = computed(() => clusters.list?.length ?? 0)
 const worst = computed(() => (['needs-you', 'watch'] as const).find((need) => ranking.countOf(need) > 0) ?? 'well')
 const count = computed(() => ranking.countOf(worst.value))
 /** That no cluster needs anybody is known only once all have arrived. */
-const isLoading = computed(() => worst.value === 'well' && (clusters.list?.some(({ id }) => ranking.isLoading(id)) ?? true))
+const isLoading = computed(
+  () => worst.value === 'well' && (clusters.list?.some(({ id }) => ranking.isLoading(id)) ?? true),
+)
 const database = computed(() => {
   const bytes = system.status?.databaseBytes
-  return bytes === undefined || bytes === null ? t('shell.status.noHistory') : t('shell.status.database', { size: format.value.bytes(bytes) })
+  return bytes === undefined || bytes === null
+    ? t('shell.status.noHistory')
+    : t('shell.status.database', { size: format.value.bytes(bytes) })
 })
 </script>
 
 <template>
   <div class="cells">
-    <RouterLink class="cell need" :class="worst" to="/">{{ isLoading ? t('page.loading') : t(`overview.status.${worst}`, { n: count }, count) }}</RouterLink>
-    <span v-if="clusters.list" class="cell minor">{{ t('shell.status.clusters', { n: clusterCount }, clusterCount) }}</span>
-    <span v-if="system.status" class="cell minor" :class="{ missing: system.status?.databaseBytes === null }">{{ database }}</span>
-    <span v-if="connection.state !== 'connected'" class="cell firing" role="status">{{ t(`shell.connection.${connection.state}`) }}</span>
+    <RouterLink class="cell need" :class="worst" to="/">{{
+      isLoading ? t('page.loading') : t(`overview.status.${worst}`, { n: count }, count)
+    }}</RouterLink>
+    <span v-if="clusters.list" class="cell minor">{{
+      t('shell.status.clusters', { n: clusterCount }, clusterCount)
+    }}</span>
+    <span v-if="system.status" class="cell minor" :class="{ missing: system.status?.databaseBytes === null }">{{
+      database
+    }}</span>
+    <span v-if="connection.state !== 'connected'" class="cell firing" role="status">{{
+      t(`shell.connection.${connection.state}`)
+    }}</span>
   </div>
 </template>
 
 <style scoped>
-.cells { display: flex; align-items: center; margin-left: var(--space-1); color: var(--text-2); font-size: var(--text-s); white-space: nowrap; font-variant-numeric: tabular-nums; }
-.cell { padding: 0 var(--space-2); border-left: 1px solid var(--line-strong); }
-.need { color: inherit; }
-.firing, .needs-you { color: var(--state-lost); font-weight: var(--weight-medium); }
-.missing, .watch { color: var(--state-risk); }
-@media (max-width: 1080px) { .minor { display: none; } }
+.cells {
+  display: flex;
+  align-items: center;
+  margin-left: var(--space-1);
+  color: var(--text-2);
+  font-size: var(--text-s);
+  white-space: nowrap;
+  font-variant-numeric: tabular-nums;
+}
+.cell {
+  padding: 0 var(--space-2);
+  border-left: 1px solid var(--line-strong);
+}
+.need {
+  color: inherit;
+}
+.firing,
+.needs-you {
+  color: var(--state-lost);
+  font-weight: var(--weight-medium);
+}
+.missing,
+.watch {
+  color: var(--state-risk);
+}
+@media (max-width: 1080px) {
+  .minor {
+    display: none;
+  }
+}
 </style>

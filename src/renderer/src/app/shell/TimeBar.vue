@@ -23,41 +23,103 @@ const rangeMs = ref<number>(RANGES_MS[1])
 const held = shallowRef<TimeWindow | null>(null)
 const newest = (): TimeWindow => liveRange(time.nowMs, rangeMs.value, time.recordedFromMs)
 const window = computed<TimeWindow>(() => held.value ?? newest())
-watch(() => time.isLive, (live) => (held.value = live ? null : newest()))
-watch(rangeMs, () => { if (held.value) held.value = windowAround(newest(), time.atMs, time.nowMs) })
-watch(() => time.atMs, (atMs) => { if (held.value) held.value = windowAround(held.value, atMs, time.nowMs) })
+watch(
+  () => time.isLive,
+  (live) => (held.value = live ? null : newest()),
+)
+watch(rangeMs, () => {
+  if (held.value) held.value = windowAround(newest(), time.atMs, time.nowMs)
+})
+watch(
+  () => time.atMs,
+  (atMs) => {
+    if (held.value) held.value = windowAround(held.value, atMs, time.nowMs)
+  },
+)
 
 const clusterId = computed(() => (typeof route.params['clusterId'] === 'string' ? route.params['clusterId'] : null))
 const ticks = useTimeTicks(window, clusterId)
 const store = useIncidents()
 const incidents = computed(() => (clusterId.value === null ? store.all : store.of(clusterId.value)))
-const stops = computed(() => [...ticks.value, ...incidents.value.map(({ sinceMs }) => ({ atMs: sinceMs }))].sort((one, other) => one.atMs - other.atMs))
-const previous = computed(() => stops.value.findLast((tick) => tick.atMs < (time.isLive ? time.nowMs : time.atMs) - 500))
+const stops = computed(() =>
+  [...ticks.value, ...incidents.value.map(({ sinceMs }) => ({ atMs: sinceMs }))].sort(
+    (one, other) => one.atMs - other.atMs,
+  ),
+)
+const previous = computed(() =>
+  stops.value.findLast((tick) => tick.atMs < (time.isLive ? time.nowMs : time.atMs) - 500),
+)
 const next = computed(() => (time.isLive ? undefined : stops.value.find((tick) => tick.atMs > time.atMs)))
 const text = computed(() =>
-  time.isLive ? t('shell.time.atLive', { time: format.value.clock(time.nowMs) }) : t('shell.time.atPast', { time: format.value.when(time.atMs), age: format.value.span(time.nowMs - time.atMs) }))
+  time.isLive
+    ? t('shell.time.atLive', { time: format.value.clock(time.nowMs) })
+    : t('shell.time.atPast', { time: format.value.when(time.atMs), age: format.value.span(time.nowMs - time.atMs) }),
+)
 const speed = computed({ get: () => time.speed, set: (value: Speed) => (time.speed = value) })
 const speeds = SPEEDS.map((value) => ({ value, text: `${value}×` }))
 const ranges = computed(() => RANGES_MS.map((value) => ({ value, text: format.value.span(value) })))
-const playLabel = computed(() => (time.isLive ? t('shell.time.pause') : time.playing ? t('shell.time.stop') : t('shell.time.play')))
+const playLabel = computed(() =>
+  time.isLive ? t('shell.time.pause') : time.playing ? t('shell.time.stop') : t('shell.time.play'),
+)
 </script>
 
 <template>
   <section class="time-bar" :class="{ at: !time.isLive }" :aria-label="t('shell.time.label')">
     <div class="controls">
-      <IconButton size="s" :label="t('shell.time.previous')" :disabled="!previous" @press="previous && time.goTo(previous.atMs)"><SkipBack :size="14" /></IconButton>
-      <IconButton size="s" :label="playLabel" keys="Space" @press="time.togglePause()"><Pause v-if="time.isLive || time.playing" :size="14" /><Play v-else :size="14" /></IconButton>
-      <IconButton size="s" :label="t('shell.time.next')" :disabled="!next" @press="next && time.goTo(next.atMs)"><SkipForward :size="14" /></IconButton>
-      <Select v-if="!time.isLive" v-model="speed" class="speed" size="s" :label="t('shell.time.speed')" :options="speeds" />
+      <IconButton
+        size="s"
+        :label="t('shell.time.previous')"
+        :disabled="!previous"
+        @press="previous && time.goTo(previous.atMs)"
+        ><SkipBack :size="14"
+      /></IconButton>
+      <IconButton size="s" :label="playLabel" keys="Space" @press="time.togglePause()"
+        ><Pause v-if="time.isLive || time.playing" :size="14" /><Play v-else :size="14"
+      /></IconButton>
+      <IconButton size="s" :label="t('shell.time.next')" :disabled="!next" @press="next && time.goTo(next.atMs)"
+        ><SkipForward :size="14"
+      /></IconButton>
+      <Select
+        v-if="!time.isLive"
+        v-model="speed"
+        class="speed"
+        size="s"
+        :label="t('shell.time.speed')"
+        :options="speeds"
+      />
     </div>
     <div class="axis">
       <TimeTrack
-        :window="window" :at-ms="time.isLive ? window.toMs : time.atMs" :live="time.isLive" :recorded-from-ms="time.fromMs" :ticks="ticks" :label="t('shell.time.track')" :text="text" :clock="format.clock"
-        @seek="time.goTo" @live="time.goLive()" @step="time.step"
+        :window="window"
+        :at-ms="time.isLive ? window.toMs : time.atMs"
+        :live="time.isLive"
+        :recorded-from-ms="time.fromMs"
+        :ticks="ticks"
+        :label="t('shell.time.track')"
+        :text="text"
+        :clock="format.clock"
+        @seek="time.goTo"
+        @live="time.goLive()"
+        @step="time.step"
       />
-      <div class="lane"><IncidentSpans :incidents="incidents" :axis="window" :now-ms="time.nowMs" :names-cluster="clusterId === null" @choose="time.goTo($event.sinceMs)" /></div>
+      <div class="lane">
+        <IncidentSpans
+          :incidents="incidents"
+          :axis="window"
+          :now-ms="time.nowMs"
+          :names-cluster="clusterId === null"
+          @choose="time.goTo($event.sinceMs)"
+        />
+      </div>
     </div>
-    <button type="button" class="live" :class="{ on: time.isLive, cut: connection.state !== 'connected' }" :aria-pressed="time.isLive" :title="t('shell.time.toLive')" @click="time.goLive()">
+    <button
+      type="button"
+      class="live"
+      :class="{ on: time.isLive, cut: connection.state !== 'connected' }"
+      :aria-pressed="time.isLive"
+      :title="t('shell.time.toLive')"
+      @click="time.goLive()"
+    >
       <span class="dot" aria-hidden="true" />{{ t('shell.time.live') }}
     </button>
     <span class="clock">{{ format.clock(time.isLive ? time.nowMs : time.atMs) }}</span>
@@ -67,20 +129,99 @@ const playLabel = computed(() => (time.isLive ? t('shell.time.pause') : time.pla
 </template>
 
 <style scoped>
-.time-bar { grid-area: time; display: flex; align-items: center; gap: var(--space-2); min-width: 0; height: 48px; padding: 0 var(--space-3); border-top: 1px solid var(--line); background: var(--surface-0); }
-.time-bar.at { border-top-color: var(--past); background: var(--past-soft); }
-.controls { display: flex; align-items: center; gap: 2px; }
-.axis { position: relative; flex: 1; min-width: 90px; margin: 6px 8px 0; }
-.lane { position: absolute; inset: 3px 0 auto; height: 7px; pointer-events: none; }
-.live { display: inline-flex; align-items: center; gap: 6px; height: var(--control-s); padding: 0 var(--space-2); border: 1px solid var(--line-control); border-radius: var(--radius-m); background: transparent; color: var(--text-1); font-size: var(--text-s); font-weight: var(--weight-medium); }
-.live:hover { background: var(--surface-hover); }
-.live.on { border-color: var(--state-ok); color: var(--state-ok); }
-.live.on.cut { border-color: var(--state-unknown); color: var(--state-unknown); }
-.dot { width: 7px; height: 7px; border-radius: 50%; border: 1.5px solid currentColor; }
-.on .dot { background: currentColor; }
-.clock { min-width: 62px; font-variant-numeric: tabular-nums; font-weight: var(--weight-medium); text-align: center; }
-.speed { width: 62px; }
-.range { width: 92px; }
-@media (max-width: 900px) { .range { display: none; } }
-@media (max-width: 640px) { .time-bar { padding: 0 var(--space-2); gap: var(--space-1); } .speed { display: none; } .clock { min-width: 56px; font-size: var(--text-s); } }
+.time-bar {
+  grid-area: time;
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
+  min-width: 0;
+  height: 48px;
+  padding: 0 var(--space-3);
+  border-top: 1px solid var(--line);
+  background: var(--surface-0);
+}
+.time-bar.at {
+  border-top-color: var(--past);
+  background: var(--past-soft);
+}
+.controls {
+  display: flex;
+  align-items: center;
+  gap: 2px;
+}
+.axis {
+  position: relative;
+  flex: 1;
+  min-width: 90px;
+  margin: 6px 8px 0;
+}
+.lane {
+  position: absolute;
+  inset: 3px 0 auto;
+  height: 7px;
+  pointer-events: none;
+}
+.live {
+  display: inline-flex;
+  align-items: center;
+  gap: 6px;
+  height: var(--control-s);
+  padding: 0 var(--space-2);
+  border: 1px solid var(--line-control);
+  border-radius: var(--radius-m);
+  background: transparent;
+  color: var(--text-1);
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+}
+.live:hover {
+  background: var(--surface-hover);
+}
+.live.on {
+  border-color: var(--state-ok);
+  color: var(--state-ok);
+}
+.live.on.cut {
+  border-color: var(--state-unknown);
+  color: var(--state-unknown);
+}
+.dot {
+  width: 7px;
+  height: 7px;
+  border-radius: 50%;
+  border: 1.5px solid currentColor;
+}
+.on .dot {
+  background: currentColor;
+}
+.clock {
+  min-width: 62px;
+  font-variant-numeric: tabular-nums;
+  font-weight: var(--weight-medium);
+  text-align: center;
+}
+.speed {
+  width: 62px;
+}
+.range {
+  width: 92px;
+}
+@media (max-width: 900px) {
+  .range {
+    display: none;
+  }
+}
+@media (max-width: 640px) {
+  .time-bar {
+    padding: 0 var(--space-2);
+    gap: var(--space-1);
+  }
+  .speed {
+    display: none;
+  }
+  .clock {
+    min-width: 56px;
+    font-size: var(--text-s);
+  }
+}
 </style>

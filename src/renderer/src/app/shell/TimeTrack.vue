@@ -24,9 +24,16 @@ const track = useTemplateRef<HTMLElement>('track')
 const room = useRoom(track)
 const labelsMax = computed(() => Math.max(1, Math.min(LABELS_MAX, Math.floor(room.value.width / LABEL_ROOM_PX))))
 const percent = (atMs: number): string => `${(shareOf(props.window, atMs) * 100).toFixed(3)}%`
-const shownTicks = computed(() => props.ticks.filter((tick) => tick.atMs >= props.window.fromMs && tick.atMs <= props.window.toMs))
-const labels = computed(() => labelTimes(props.window, labelsMax.value, -new Date(props.window.toMs).getTimezoneOffset() * 60_000).filter((at) => shareOf(props.window, at) > 0.02 && shareOf(props.window, at) < 0.96))
-const short = (atMs: number): string => (props.window.toMs - props.window.fromMs > 600_000 ? props.clock(atMs).replace(/:\d\d$/, '') : props.clock(atMs))
+const shownTicks = computed(() =>
+  props.ticks.filter((tick) => tick.atMs >= props.window.fromMs && tick.atMs <= props.window.toMs),
+)
+const labels = computed(() =>
+  labelTimes(props.window, labelsMax.value, -new Date(props.window.toMs).getTimezoneOffset() * 60_000).filter(
+    (at) => shareOf(props.window, at) > 0.02 && shareOf(props.window, at) < 0.96,
+  ),
+)
+const short = (atMs: number): string =>
+  props.window.toMs - props.window.fromMs > 600_000 ? props.clock(atMs).replace(/:\d\d$/, '') : props.clock(atMs)
 const dragging = ref(false)
 
 function seek(event: PointerEvent): void {
@@ -43,7 +50,14 @@ function press(event: PointerEvent): void {
   seek(event)
 }
 function onKey(event: KeyboardEvent): void {
-  const steps: Readonly<Record<string, number>> = { ArrowLeft: -STEP_MS, ArrowDown: -STEP_MS, ArrowRight: STEP_MS, ArrowUp: STEP_MS, PageDown: -PAGE_MS, PageUp: PAGE_MS }
+  const steps: Readonly<Record<string, number>> = {
+    ArrowLeft: -STEP_MS,
+    ArrowDown: -STEP_MS,
+    ArrowRight: STEP_MS,
+    ArrowUp: STEP_MS,
+    PageDown: -PAGE_MS,
+    PageUp: PAGE_MS,
+  }
   const by = steps[event.key]
   if (by !== undefined) emit('step', by * (event.shiftKey ? PAGE_MS / STEP_MS : 1))
   else if (event.key === 'Home') emit('seek', Math.max(props.window.fromMs, props.recordedFromMs))
@@ -55,30 +69,112 @@ function onKey(event: KeyboardEvent): void {
 
 <template>
   <div
-    ref="track" class="track" :class="{ 'is-live': live, dragging }" role="slider" tabindex="0" :aria-label="label" :aria-valuetext="text" aria-orientation="horizontal"
-    :aria-valuemin="Math.round(window.fromMs / 1000)" :aria-valuemax="Math.round(window.toMs / 1000)" :aria-valuenow="Math.round(Math.min(atMs, window.toMs) / 1000)"
-    @pointerdown="press" @pointermove="dragging && seek($event)" @pointerup="dragging = false" @pointercancel="dragging = false" @keydown="onKey"
+    ref="track"
+    class="track"
+    :class="{ 'is-live': live, dragging }"
+    role="slider"
+    tabindex="0"
+    :aria-label="label"
+    :aria-valuetext="text"
+    aria-orientation="horizontal"
+    :aria-valuemin="Math.round(window.fromMs / 1000)"
+    :aria-valuemax="Math.round(window.toMs / 1000)"
+    :aria-valuenow="Math.round(Math.min(atMs, window.toMs) / 1000)"
+    @pointerdown="press"
+    @pointermove="dragging && seek($event)"
+    @pointerup="dragging = false"
+    @pointercancel="dragging = false"
+    @keydown="onKey"
   >
-    <span v-for="at in labels" :key="at" class="label" :style="{ left: percent(at) }" aria-hidden="true">{{ short(at) }}</span>
+    <span v-for="at in labels" :key="at" class="label" :style="{ left: percent(at) }" aria-hidden="true">{{
+      short(at)
+    }}</span>
     <span class="line" />
     <span class="recorded" :style="{ left: percent(recordedFromMs), right: '0' }" />
-    <span class="past" :style="{ left: percent(recordedFromMs), width: `calc(${percent(atMs)} - ${percent(recordedFromMs)})` }" />
-    <span v-for="tick in shownTicks" :key="`${tick.atMs}${tick.text}`" class="tick" :style="{ left: percent(tick.atMs) }" :title="`${clock(tick.atMs)} ${tick.text}`" aria-hidden="true" />
+    <span
+      class="past"
+      :style="{ left: percent(recordedFromMs), width: `calc(${percent(atMs)} - ${percent(recordedFromMs)})` }"
+    />
+    <span
+      v-for="tick in shownTicks"
+      :key="`${tick.atMs}${tick.text}`"
+      class="tick"
+      :style="{ left: percent(tick.atMs) }"
+      :title="`${clock(tick.atMs)} ${tick.text}`"
+      aria-hidden="true"
+    />
     <span class="knob" :style="{ left: live ? '100%' : percent(atMs) }" />
   </div>
 </template>
 
 <style scoped>
-.track { position: relative; height: 34px; touch-action: none; cursor: default; }
-.line, .recorded, .past { position: absolute; left: 0; right: 0; top: 12px; height: 3px; border-radius: 2px; }
-.line { background: var(--line); }
-.recorded { background: var(--line-strong); }
-.past { right: auto; background: var(--text-3); }
-.is-live .past { background: var(--state-ok); opacity: 0.55; }
-.label { position: absolute; bottom: -1px; transform: translateX(-50%); color: var(--text-3); font-size: 0.6875rem; line-height: 14px; white-space: nowrap; pointer-events: none; }
-.tick { position: absolute; top: 7px; width: 3px; height: 13px; margin-left: -1.5px; border-radius: 1px; background: var(--accent); }
-.knob { position: absolute; z-index: 1; top: 6px; width: 15px; height: 15px; margin-left: -7.5px; border: 3px solid var(--past); border-radius: 50%; background: var(--surface-2); }
-.is-live .knob { border-color: var(--state-ok); }
-.dragging .knob { transform: scale(1.15); }
-.track:focus-visible { outline-offset: 2px; }
+.track {
+  position: relative;
+  height: 34px;
+  touch-action: none;
+  cursor: default;
+}
+.line,
+.recorded,
+.past {
+  position: absolute;
+  left: 0;
+  right: 0;
+  top: 12px;
+  height: 3px;
+  border-radius: 2px;
+}
+.line {
+  background: var(--line);
+}
+.recorded {
+  background: var(--line-strong);
+}
+.past {
+  right: auto;
+  background: var(--text-3);
+}
+.is-live .past {
+  background: var(--state-ok);
+  opacity: 0.55;
+}
+.label {
+  position: absolute;
+  bottom: -1px;
+  transform: translateX(-50%);
+  color: var(--text-3);
+  font-size: 0.6875rem;
+  line-height: 14px;
+  white-space: nowrap;
+  pointer-events: none;
+}
+.tick {
+  position: absolute;
+  top: 7px;
+  width: 3px;
+  height: 13px;
+  margin-left: -1.5px;
+  border-radius: 1px;
+  background: var(--accent);
+}
+.knob {
+  position: absolute;
+  z-index: 1;
+  top: 6px;
+  width: 15px;
+  height: 15px;
+  margin-left: -7.5px;
+  border: 3px solid var(--past);
+  border-radius: 50%;
+  background: var(--surface-2);
+}
+.is-live .knob {
+  border-color: var(--state-ok);
+}
+.dragging .knob {
+  transform: scale(1.15);
+}
+.track:focus-visible {
+  outline-offset: 2px;
+}
 </style>

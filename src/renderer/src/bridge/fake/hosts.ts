@@ -3,8 +3,20 @@ import type { HostWay, UsedHost } from '../../../../contract/hosts'
 import { REACH_STEPS, type ReachStep } from '../../../../contract/reach'
 
 const GIB = 1024 ** 3
-const passed = (step: ReachStep['step']): ReachStep<string> => ({ step, ok: true, code: null, text: 'As expected.', hint: null })
-const CHANGED: ReachStep<string> = { step: 'host-key', ok: false, code: 'host-key-changed', text: 'db3 shows another key than before.', hint: 'Ask its owner.' }
+const passed = (step: ReachStep['step']): ReachStep<string> => ({
+  step,
+  ok: true,
+  code: null,
+  text: 'As expected.',
+  hint: null,
+})
+const CHANGED: ReachStep<string> = {
+  step: 'host-key',
+  ok: false,
+  code: 'host-key-changed',
+  text: 'db3 shows another key than before.',
+  hint: 'Ask its owner.',
+}
 
 export const WAYS: readonly HostWay[] = [
   ...['bastion', 'db1', 'db2'].map((name) => ({ name, steps: REACH_STEPS.map(passed) })),
@@ -12,13 +24,28 @@ export const WAYS: readonly HostWay[] = [
 ]
 
 /** Members of the cluster, in turn. */
-export const hostsOf = (clusterId: string, nodeIds: readonly string[], nowMs: number): readonly UsedHost[] => ['db1', 'db2', 'db3'].map((name, at) => ({
-  name, user: 'ops', address: `10.0.0.${at + 1}`, port: 22, via: ['bastion'], runs: [{ clusterId, members: nodeIds.filter((_, i) => i % 3 === at) }],
-  ...(name === 'db3' ? { transport: null, heardAtMs: null, figures: null } : {
-    transport: 'ssh2', heardAtMs: nowMs,
-    figures: {
-      cpuShare: 0.2 + 0.1 * at, cores: 8, load: 1.4, memory: { usedBytes: 9 * GIB, totalBytes: 16 * GIB }, disk: { usedBytes: (60 + 33 * at) * GIB, totalBytes: 100 * GIB },
-      receivedPerSecond: 240_000, sentPerSecond: 310_000, clock: { aheadMs: 38 * at, uncertaintyMs: 6 },
-    },
-  }),
-}))
+export const hostsOf = (clusterId: string, nodeIds: readonly string[], nowMs: number): readonly UsedHost[] =>
+  ['db1', 'db2', 'db3'].map((name, at) => ({
+    name,
+    user: 'ops',
+    address: `10.0.0.${at + 1}`,
+    port: 22,
+    via: ['bastion'],
+    runs: [{ clusterId, members: nodeIds.filter((_, i) => i % 3 === at) }],
+    ...(name === 'db3'
+      ? { transport: null, heardAtMs: null, figures: null }
+      : {
+          transport: 'ssh2',
+          heardAtMs: nowMs,
+          figures: {
+            cpuShare: 0.2 + 0.1 * at,
+            cores: 8,
+            load: 1.4,
+            memory: { usedBytes: 9 * GIB, totalBytes: 16 * GIB },
+            disk: { usedBytes: (60 + 33 * at) * GIB, totalBytes: 100 * GIB },
+            receivedPerSecond: 240_000,
+            sentPerSecond: 310_000,
+            clock: { aheadMs: 38 * at, uncertaintyMs: 6 },
+          },
+        }),
+  }))

@@ -1,4 +1,7 @@
-/** The fake console in a worker, which is named after its scene. It serves each port that it is sent, and reports each round. */
+/**
+ * The fake console in a worker, which is named after its scene. It serves each port that it is sent, and reports each
+ * round.
+ */
 import { portChannel } from '../../../../wire/channel'
 import { sceneOf } from './scenes'
 import { createFakeConsole, TICK_MS } from './serve'

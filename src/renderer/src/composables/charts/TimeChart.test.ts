@@ -3,9 +3,31 @@ import { describe, expect, it } from 'vitest'
 import type { ChartSeries } from './points'
 import TimeChart from './TimeChart.vue'
 
-const series: readonly ChartSeries[] = [{ id: 'a', label: 'n2', colour: 1, points: [{ x: 0, y: 4 }, { x: 500, y: 8 }, { x: 600, y: Number.NaN }] }]
+const series: readonly ChartSeries[] = [
+  {
+    id: 'a',
+    label: 'n2',
+    colour: 1,
+    points: [
+      { x: 0, y: 4 },
+      { x: 500, y: 8 },
+      { x: 600, y: Number.NaN },
+    ],
+  },
+]
 const show = (over: object = {}) =>
-  mount(TimeChart, { props: { label: 'Lag of n2', series, fromMs: 0, toMs: 1000, locale: 'en', formatValue: (value: number) => `${value} entries`, noValueText: 'not measured', ...over } })
+  mount(TimeChart, {
+    props: {
+      label: 'Lag of n2',
+      series,
+      fromMs: 0,
+      toMs: 1000,
+      locale: 'en',
+      formatValue: (value: number) => `${value} entries`,
+      noValueText: 'not measured',
+      ...over,
+    },
+  })
 
 describe('a chart by keyboard', () => {
   it('reads its values out and says where nothing was measured', async () => {

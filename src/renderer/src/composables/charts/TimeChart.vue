@@ -6,7 +6,16 @@
 import { computed, inject, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { clockText } from './axis'
 import { BORROWED, LENDER } from './borrowed'
-import { bytesOfDataUrl, highestOf, newestPoint, niceCeiling, pointAt, seriesCsv, type ChartMark, type ChartSeries } from './points'
+import {
+  bytesOfDataUrl,
+  highestOf,
+  newestPoint,
+  niceCeiling,
+  pointAt,
+  seriesCsv,
+  type ChartMark,
+  type ChartSeries,
+} from './points'
 import { useChart } from './useChart'
 import { useCrosshair } from './useCrosshair'
 import { colourOf, useThemeTokens } from './useThemeTokens'
@@ -39,14 +48,21 @@ const colours = useThemeTokens(root)
 const reading = ref(false)
 const offered = inject(BORROWED, null)
 /** The stretches in which this chart has points of a Prometheus. */
-const borrowed = computed(() => (offered?.value ?? []).filter(({ fromMs, toMs }) => props.series.some(({ points }) => points.some(({ x, y }) => x >= fromMs && x <= toMs && !Number.isNaN(y)))))
+const borrowed = computed(() =>
+  (offered?.value ?? []).filter(({ fromMs, toMs }) =>
+    props.series.some(({ points }) => points.some(({ x, y }) => x >= fromMs && x <= toMs && !Number.isNaN(y))),
+  ),
+)
 const timeText = (atMs: number): string =>
-  clockText(atMs, props.locale, props.toMs - props.fromMs) + (borrowed.value.some(({ fromMs, toMs }) => atMs >= fromMs && atMs <= toMs) ? ` · ${LENDER}` : '')
+  clockText(atMs, props.locale, props.toMs - props.fromMs) +
+  (borrowed.value.some(({ fromMs, toMs }) => atMs >= fromMs && atMs <= toMs) ? ` · ${LENDER}` : '')
 
 function ceilingNow(): number {
   const highest = highestOf(props.series, props.fromMs, props.toMs)
   // A share of 100 % needs no room above it.
-  return props.ceilingAtLeast && (props.cutsPeaks || highest <= props.ceilingAtLeast) ? props.ceilingAtLeast : niceCeiling(highest * 1.05)
+  return props.ceilingAtLeast && (props.cutsPeaks || highest <= props.ceilingAtLeast)
+    ? props.ceilingAtLeast
+    : niceCeiling(highest * 1.05)
 }
 /** Frozen while this chart is read, or another with the same crosshair. */
 const isFrozen = computed(() => (reading.value && !props.bare) || crosshair.value !== null)
@@ -61,8 +77,16 @@ const scaleText = computed(() => {
   return props.formatValue(ceiling) + (peak > ceiling ? ` ↑ ${props.formatValue(peak)}` : '')
 })
 const chart = useChart(canvas, () => ({
-  series: props.series, ...scale.value, colours: colours.value, locale: props.locale, crosshairMs: crosshair.value, momentMs: props.momentMs ?? null,
-  formatValue: props.formatValue, marks: props.marks ?? [], borrowed: borrowed.value, scaleText: props.bare ? scaleText.value : null,
+  series: props.series,
+  ...scale.value,
+  colours: colours.value,
+  locale: props.locale,
+  crosshairMs: crosshair.value,
+  momentMs: props.momentMs ?? null,
+  formatValue: props.formatValue,
+  marks: props.marks ?? [],
+  borrowed: borrowed.value,
+  scaleText: props.bare ? scaleText.value : null,
 }))
 onMounted(() => chart.update())
 watch([() => props.series, scale, colours, () => props.locale], () => chart.update(), { flush: 'post' })
@@ -79,7 +103,10 @@ const readings = computed(() => {
 /** The marks within one step of the arrow keys. */
 const marksText = computed(() => {
   const [at, reachMs] = [crosshair.value ?? Infinity, (scale.value.toMs - scale.value.fromMs) / 100]
-  return (props.marks ?? []).filter(({ atMs }) => Math.abs(atMs - at) <= reachMs).map(({ text }) => text).join(' ')
+  return (props.marks ?? [])
+    .filter(({ atMs }) => Math.abs(atMs - at) <= reachMs)
+    .map(({ text }) => text)
+    .join(' ')
 })
 const valueText = computed(() => {
   const at = readAtMs.value ?? scale.value.toMs
@@ -95,13 +122,16 @@ function leave(): void {
   reading.value = false
   crosshair.value = null
 }
-onBeforeUnmount(() => { if (reading.value) leave() })
+onBeforeUnmount(() => {
+  if (reading.value) leave()
+})
 function onKey(event: KeyboardEvent): void {
   const span = scale.value.toMs - scale.value.fromMs
   const steps: Readonly<Record<string, number>> = { ArrowLeft: -1, ArrowRight: 1, PageDown: -10, PageUp: 10 }
   const step = steps[event.key]
   const at = crosshair.value ?? props.momentMs ?? scale.value.toMs
-  if (step !== undefined) crosshair.value = Math.min(scale.value.toMs, Math.max(scale.value.fromMs, at + (step * span) / 100))
+  if (step !== undefined)
+    crosshair.value = Math.min(scale.value.toMs, Math.max(scale.value.fromMs, at + (step * span) / 100))
   else if (event.key === 'Home') crosshair.value = scale.value.fromMs
   else if (event.key === 'End') crosshair.value = scale.value.toMs
   else if (event.key === 'Enter') emit('seek', Math.round(at))
@@ -112,7 +142,10 @@ function onKey(event: KeyboardEvent): void {
 }
 defineExpose({
   csv: () => seriesCsv(props.series),
-  png: (): Uint8Array<ArrayBuffer> | null => { const url = chart.png(); return url === null ? null : bytesOfDataUrl(url) },
+  png: (): Uint8Array<ArrayBuffer> | null => {
+    const url = chart.png()
+    return url === null ? null : bytesOfDataUrl(url)
+  },
 })
 </script>
 
@@ -124,9 +157,20 @@ defineExpose({
       </li>
     </ul>
     <div
-      class="plot" role="slider" tabindex="0" :aria-label="label" :aria-valuemin="scale.fromMs" :aria-valuemax="scale.toMs"
-      :aria-valuenow="Math.round(readAtMs ?? scale.toMs)" :aria-valuetext="valueText"
-      @pointerenter="reading = true" @pointermove="onMove" @pointerleave="leave" @focus="reading = true" @blur="leave" @keydown="onKey"
+      class="plot"
+      role="slider"
+      tabindex="0"
+      :aria-label="label"
+      :aria-valuemin="scale.fromMs"
+      :aria-valuemax="scale.toMs"
+      :aria-valuenow="Math.round(readAtMs ?? scale.toMs)"
+      :aria-valuetext="valueText"
+      @pointerenter="reading = true"
+      @pointermove="onMove"
+      @pointerleave="leave"
+      @focus="reading = true"
+      @blur="leave"
+      @keydown="onKey"
       @dblclick="crosshair !== null && emit('seek', Math.round(crosshair))"
     >
       <canvas ref="canvas" aria-hidden="true" />
@@ -139,12 +183,56 @@ defineExpose({
 </template>
 
 <style scoped>
-.time-chart { display: flex; flex-direction: column; min-width: 0; min-height: 0; height: 100%; }
-.plot { position: relative; flex: 1; min-height: 0; cursor: crosshair; }
-.plot canvas { position: absolute; inset: 0; }
-.legend { display: flex; flex-wrap: wrap; gap: 2px var(--space-3); padding-left: 62px; font-size: var(--text-s); color: var(--text-2); }
-.legend b { color: var(--text-1); font-weight: var(--weight-strong); }
-.legend i { display: inline-block; width: 14px; margin-right: 5px; vertical-align: 3px; border-top: 2px solid var(--colour); }
-.legend i.dashed { border-top-style: dashed; }
-.at { position: absolute; z-index: 1; max-width: calc(100% - 20px); top: 2px; right: 10px; padding: 0 6px; font-size: var(--text-s); background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-s); pointer-events: none; }
+.time-chart {
+  display: flex;
+  flex-direction: column;
+  min-width: 0;
+  min-height: 0;
+  height: 100%;
+}
+.plot {
+  position: relative;
+  flex: 1;
+  min-height: 0;
+  cursor: crosshair;
+}
+.plot canvas {
+  position: absolute;
+  inset: 0;
+}
+.legend {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 2px var(--space-3);
+  padding-left: 62px;
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
+.legend b {
+  color: var(--text-1);
+  font-weight: var(--weight-strong);
+}
+.legend i {
+  display: inline-block;
+  width: 14px;
+  margin-right: 5px;
+  vertical-align: 3px;
+  border-top: 2px solid var(--colour);
+}
+.legend i.dashed {
+  border-top-style: dashed;
+}
+.at {
+  position: absolute;
+  z-index: 1;
+  max-width: calc(100% - 20px);
+  top: 2px;
+  right: 10px;
+  padding: 0 6px;
+  font-size: var(--text-s);
+  background: var(--surface-2);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-s);
+  pointer-events: none;
+}
 </style>

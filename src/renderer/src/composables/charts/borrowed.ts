@@ -14,9 +14,20 @@ export function withBorrowed(own: readonly SeriesPoints[], borrowed: readonly Se
   if (borrowed.length === 0) return own
   const stepMs = Math.max(...borrowed.map((each) => each.stepMs))
   return [...Map.groupBy([...own, ...borrowed], keyOf).values()].flatMap((parts) => {
-    const points = parts.flatMap((part) => part.atMs.map((atMs, i) => ({ atMs, part, i }))).sort((one, other) => one.atMs - other.atMs)
-    const column = (name: 'minimum' | 'maximum' | 'last'): number[] => points.map(({ part, i }) => part[name][i] ?? Number.NaN)
-    return parts.slice(0, 1).map((first) => (
-      { key: first.key, atMs: points.map(({ atMs }) => atMs), minimum: column('minimum'), maximum: column('maximum'), last: column('last'), stepMs: Math.max(stepMs, first.stepMs) }))
+    const points = parts
+      .flatMap((part) => part.atMs.map((atMs, i) => ({ atMs, part, i })))
+      .sort((one, other) => one.atMs - other.atMs)
+    const column = (name: 'minimum' | 'maximum' | 'last'): number[] =>
+      points.map(({ part, i }) => part[name][i] ?? Number.NaN)
+    return parts
+      .slice(0, 1)
+      .map((first) => ({
+        key: first.key,
+        atMs: points.map(({ atMs }) => atMs),
+        minimum: column('minimum'),
+        maximum: column('maximum'),
+        last: column('last'),
+        stepMs: Math.max(stepMs, first.stepMs),
+      }))
   })
 }

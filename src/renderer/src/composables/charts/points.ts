@@ -30,13 +30,18 @@ export interface ChartSeries {
 /** A hole longer than this many steps is a gap. The step that history tells already allows for a late sample. */
 const GAP_STEPS = 1.5
 
-export function pointsWithGaps(atMs: readonly number[], values: readonly number[], stepMs: number): readonly ChartPoint[] {
+export function pointsWithGaps(
+  atMs: readonly number[],
+  values: readonly number[],
+  stepMs: number,
+): readonly ChartPoint[] {
   const points: ChartPoint[] = []
   atMs.forEach((x, index) => {
     const y = values[index]
     if (y === undefined) return
     const before = points.at(-1)
-    if (before && x - before.x > stepMs * GAP_STEPS) points.push({ x: Math.min((before.x + x) / 2, before.x + stepMs), y: Number.NaN })
+    if (before && x - before.x > stepMs * GAP_STEPS)
+      points.push({ x: Math.min((before.x + x) / 2, before.x + stepMs), y: Number.NaN })
     points.push({ x, y })
   })
   const last = points.at(-1)
@@ -80,7 +85,8 @@ export function niceCeiling(value: number): number {
 
 export function highestOf(series: readonly ChartSeries[], fromMs: number, toMs: number): number {
   let highest = 0
-  for (const one of series) for (const point of one.points) if (point.x >= fromMs && point.x <= toMs && point.y > highest) highest = point.y
+  for (const one of series)
+    for (const point of one.points) if (point.x >= fromMs && point.x <= toMs && point.y > highest) highest = point.y
   return highest
 }
 
@@ -90,12 +96,19 @@ const OUTLIERS = { shareMax: 0.05, timesMin: 5 } as const
 /** The highest value, without a few outliers that would flatten all else. The newest value of a line is never one. */
 export function usualHighestOf(series: readonly ChartSeries[]): number {
   const lines = series.map(({ points }) => points.map(({ y }) => y).filter((y) => y > 0))
-  const usual = Math.max(0, ...lines.flatMap((values) => [values.at(-1) ?? 0, values.toSorted((one, other) => other - one)[Math.floor(values.length * OUTLIERS.shareMax)] ?? 0]))
+  const usual = Math.max(
+    0,
+    ...lines.flatMap((values) => [
+      values.at(-1) ?? 0,
+      values.toSorted((one, other) => other - one)[Math.floor(values.length * OUTLIERS.shareMax)] ?? 0,
+    ]),
+  )
   return lines.flat().reduce((highest, y) => (y <= usual * OUTLIERS.timesMin ? Math.max(highest, y) : highest), 0)
 }
 
 /** The one ceiling of charts that are compared. */
-export const sharedCeiling = (charts: readonly (readonly ChartSeries[])[], fromMs: number, toMs: number): number => niceCeiling(highestOf(charts.flat(), fromMs, toMs) * 1.05)
+export const sharedCeiling = (charts: readonly (readonly ChartSeries[])[], fromMs: number, toMs: number): number =>
+  niceCeiling(highestOf(charts.flat(), fromMs, toMs) * 1.05)
 
 /** One row per time, one column per series; an empty cell where nothing was measured. RFC 4180. */
 export function seriesCsv(series: readonly ChartSeries[]): string {
@@ -110,7 +123,9 @@ export function seriesCsv(series: readonly ChartSeries[]): string {
   })
   const quote = (text: string): string => (/[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text)
   const head = ['time', ...series.map((one) => quote(one.label))].join(',')
-  const lines = [...rows].sort(([a], [b]) => a - b).map(([at, row]) => [new Date(at).toISOString(), ...series.map((_, column) => row[column] ?? '')].join(','))
+  const lines = [...rows]
+    .sort(([a], [b]) => a - b)
+    .map(([at, row]) => [new Date(at).toISOString(), ...series.map((_, column) => row[column] ?? '')].join(','))
   return [head, ...lines, ''].join('\r\n')
 }
 

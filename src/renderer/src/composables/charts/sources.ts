@@ -16,5 +16,10 @@ export const useSources = defineStore('sources', () => {
     engines.value = told.engines
     failures.clear()
   })
-  return { sources, engines, failures, of: (clusterId: string): NamedSource | null => sources.value.find((each) => each.clusterId === clusterId) ?? null }
+  return {
+    sources,
+    engines,
+    failures,
+    of: (clusterId: string): NamedSource | null => sources.value.find((each) => each.clusterId === clusterId) ?? null,
+  }
 })

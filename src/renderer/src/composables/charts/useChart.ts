@@ -1,5 +1,14 @@
 /** The life of one Chart.js chart: made on mount, updated without animation, destroyed on unmount. */
-import { Chart, Filler, LinearScale, LineController, LineElement, PointElement, type ChartConfiguration, type ChartDataset } from 'chart.js'
+import {
+  Chart,
+  Filler,
+  LinearScale,
+  LineController,
+  LineElement,
+  PointElement,
+  type ChartConfiguration,
+  type ChartDataset,
+} from 'chart.js'
 import { onBeforeUnmount, onMounted, type Ref } from 'vue'
 import { tickStepMs, tickText, timeTicks } from './axis'
 import { paintOverlay, type Overlay } from './overlay'
@@ -66,9 +75,21 @@ function datasetOf(series: ChartSeries, colours: ChartColours): ChartDataset<'li
   const radii = series.points.map((_, index) => (!isGap(index) && isGap(index - 1) && isGap(index + 1) ? 1 : 0))
   const isBehind = series.colour === 'plain' || series.colour === 'faint'
   return {
-    label: series.label, data: [...series.points], parsing: false, normalized: true, spanGaps: false, borderColor: colour,
-    order: isBehind ? 1 : 0, borderWidth: isBehind ? 1 : 1.6, borderDash: series.dashed ? [5, 3] : [], pointRadius: radii.includes(1) ? radii : 0, pointHitRadius: 0, tension: 0, stepped: false,
-    fill: typeof series.colour === 'number' && 'origin', backgroundColor: `color-mix(in srgb, ${colour} 10%, transparent)`,
+    label: series.label,
+    data: [...series.points],
+    parsing: false,
+    normalized: true,
+    spanGaps: false,
+    borderColor: colour,
+    order: isBehind ? 1 : 0,
+    borderWidth: isBehind ? 1 : 1.6,
+    borderDash: series.dashed ? [5, 3] : [],
+    pointRadius: radii.includes(1) ? radii : 0,
+    pointHitRadius: 0,
+    tension: 0,
+    stepped: false,
+    fill: typeof series.colour === 'number' && 'origin',
+    backgroundColor: `color-mix(in srgb, ${colour} 10%, transparent)`,
   }
 }
 
@@ -80,26 +101,63 @@ function configurationOf(view: () => ChartView): ChartConfiguration<'line'> {
     type: 'line',
     data: { datasets: first.series.map((series) => datasetOf(series, first.colours)) },
     options: {
-      animation: false, responsive: true, maintainAspectRatio: false, parsing: false, normalized: true, events: [],
+      animation: false,
+      responsive: true,
+      maintainAspectRatio: false,
+      parsing: false,
+      normalized: true,
+      events: [],
       layout: { autoPadding: false, padding: hasAxes ? { top: 6, right: 8 } : { top: 4, bottom: 4 } },
       scales: {
         x: {
-          display: hasAxes, type: 'linear', min: first.fromMs, max: first.toMs,
-          grid: { color: () => view().colours.grid, drawTicks: false }, border: { display: false },
+          display: hasAxes,
+          type: 'linear',
+          min: first.fromMs,
+          max: first.toMs,
+          grid: { color: () => view().colours.grid, drawTicks: false },
+          border: { display: false },
           afterBuildTicks: (scale) => {
-            const ticks = timeTicks(scale.min, scale.max, Math.max(2, scale.width / TICK_WIDTH_PX), new Date(scale.max).getTimezoneOffset())
+            const ticks = timeTicks(
+              scale.min,
+              scale.max,
+              Math.max(2, scale.width / TICK_WIDTH_PX),
+              new Date(scale.max).getTimezoneOffset(),
+            )
             scale.ticks = ticks.map((value) => ({ value }))
           },
           ticks: {
-            autoSkip: false, maxRotation: 0, color: () => view().colours.text, font, padding: 4,
-            callback(value) { return tickText(Number(value), tickStepMs(this.max - this.min, Math.max(2, this.width / TICK_WIDTH_PX)), view().locale) },
+            autoSkip: false,
+            maxRotation: 0,
+            color: () => view().colours.text,
+            font,
+            padding: 4,
+            callback(value) {
+              return tickText(
+                Number(value),
+                tickStepMs(this.max - this.min, Math.max(2, this.width / TICK_WIDTH_PX)),
+                view().locale,
+              )
+            },
           },
         },
         y: {
-          type: 'linear', min: 0, max: first.ceiling, grid: { color: () => view().colours.grid, drawTicks: false }, border: { display: false },
+          type: 'linear',
+          min: 0,
+          max: first.ceiling,
+          grid: { color: () => view().colours.grid, drawTicks: false },
+          border: { display: false },
           // One width for all charts, so that the same moment stands at the same place in each.
-          afterFit: (scale) => { scale.width = hasAxes ? 62 : 0 },
-          ticks: { display: hasAxes, stepSize: first.ceiling / 2, color: () => view().colours.text, font, padding: 6, callback: (value) => view().formatValue(Number(value)) },
+          afterFit: (scale) => {
+            scale.width = hasAxes ? 62 : 0
+          },
+          ticks: {
+            display: hasAxes,
+            stepSize: first.ceiling / 2,
+            color: () => view().colours.text,
+            font,
+            padding: 6,
+            callback: (value) => view().formatValue(Number(value)),
+          },
         },
       },
     },

@@ -17,16 +17,34 @@ export function useMarks(clusterId: string, range: Readonly<Ref<TimeRange>>, kin
   const incidents = useIncidents()
   const tell = useSentence()
   const filter = { clusterId, nodeIds: [], kinds, severities: [], text: '', fromMs: null, toMs: null }
-  const recorded = useRequest((signal, toMs: number) => client.call('history.events', { filter: { ...filter, toMs }, beforeId: null, limit: LIMITS.eventsMax }, { signal }))
+  const recorded = useRequest((signal, toMs: number) =>
+    client.call('history.events', { filter: { ...filter, toMs }, beforeId: null, limit: LIMITS.eventsMax }, { signal }),
+  )
   const heard = shallowRef<readonly RecordedEvent[]>([])
-  useStream('history.tail', { filter }, (event) => { heard.value = [...heard.value, event].slice(-LIMITS.eventsMax) })
-  watch(() => Math.ceil(range.value.toMs / LIMITS.readEveryMs) * LIMITS.readEveryMs, (toMs) => void recorded.run(toMs), { immediate: true })
+  useStream('history.tail', { filter }, (event) => {
+    heard.value = [...heard.value, event].slice(-LIMITS.eventsMax)
+  })
+  watch(
+    () => Math.ceil(range.value.toMs / LIMITS.readEveryMs) * LIMITS.readEveryMs,
+    (toMs) => void recorded.run(toMs),
+    { immediate: true },
+  )
 
   /** Oldest first; also those before the range. */
-  const events = computed(() => [...new Map([...(recorded.value.value?.events ?? []), ...heard.value].map((event) => [event.id, event])).values()].sort((one, other) => one.atMs - other.atMs))
+  const events = computed(() =>
+    [
+      ...new Map([...(recorded.value.value?.events ?? []), ...heard.value].map((event) => [event.id, event])).values(),
+    ].sort((one, other) => one.atMs - other.atMs),
+  )
   const marks = computed((): readonly ChartMark[] => [
     ...events.value.map(({ atMs, sentence }) => ({ atMs, text: tell(sentence) })),
-    ...incidents.of(clusterId).map(({ sinceMs, need, what }): ChartMark => ({ atMs: sinceMs, tone: need === 'needs-you' ? 'lost' : 'risk', text: what.slice(0, 1).map(tell).join('') })),
+    ...incidents
+      .of(clusterId)
+      .map(({ sinceMs, need, what }): ChartMark => ({
+        atMs: sinceMs,
+        tone: need === 'needs-you' ? 'lost' : 'risk',
+        text: what.slice(0, 1).map(tell).join(''),
+      })),
   ])
   return { events, marks }
 }

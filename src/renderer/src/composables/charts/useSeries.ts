@@ -1,4 +1,7 @@
-/** Recorded points of some metrics over a stretch of time, read again as time goes on. What was not recorded comes later, if the cluster has a Prometheus. */
+/**
+ * Recorded points of some metrics over a stretch of time, read again as time goes on. What was not recorded comes
+ * later, if the cluster has a Prometheus.
+ */
 import { computed, onScopeDispose, provide, shallowRef, toValue, watch, type MaybeRefOrGetter, type Ref } from 'vue'
 import type { Failure } from '../../../../core/base'
 import type { Metric, SeriesPoints, SeriesQuery } from '../../../../contract/history'
@@ -19,12 +22,21 @@ const LIMITS = {
 } as const
 
 /** `nodeIds` null: of all members. */
-export function useSeries(clusterId: string, metrics: Readonly<Ref<readonly Metric[]>>, range: Readonly<Ref<TimeRange>>, nodeIds: MaybeRefOrGetter<string[] | null> = null, pointsMax = (): number => LIMITS.pointsMax) {
+export function useSeries(
+  clusterId: string,
+  metrics: Readonly<Ref<readonly Metric[]>>,
+  range: Readonly<Ref<TimeRange>>,
+  nodeIds: MaybeRefOrGetter<string[] | null> = null,
+  pointsMax = (): number => LIMITS.pointsMax,
+) {
   const client = useConsole()
   const series = shallowRef<readonly SeriesPoints[] | null>(null)
   const sources = useSources()
   const borrowed = shallowRef<Borrowed | null>(null)
-  provide(BORROWED, computed(() => borrowed.value?.stretches ?? []))
+  provide(
+    BORROWED,
+    computed(() => borrowed.value?.stretches ?? []),
+  )
   const failure = shallowRef<Failure | null>(null)
   let run: AbortController | null = null
   let read: { readonly metrics: readonly Metric[]; readonly spanMs: number; readonly toMs: number } | null = null
@@ -43,7 +55,14 @@ export function useSeries(clusterId: string, metrics: Readonly<Ref<readonly Metr
     const { fromMs, toMs } = range.value
     const wanted = metrics.value
     read = { metrics: wanted, spanMs: toMs - fromMs, toMs }
-    const query = { clusterId, metrics: [...wanted], nodeIds: toValue(nodeIds), fromMs: Math.max(0, Math.round(fromMs)), toMs: Math.round(toMs), pointsMax: pointsMax() }
+    const query = {
+      clusterId,
+      metrics: [...wanted],
+      nodeIds: toValue(nodeIds),
+      fromMs: Math.max(0, Math.round(fromMs)),
+      toMs: Math.round(toMs),
+      pointsMax: pointsMax(),
+    }
     const recorded = client.call('history.series', query, { signal: mine.signal })
     if (sources.of(clusterId) !== null) void borrow(query, mine.signal)
     const result = await recorded
@@ -53,17 +72,30 @@ export function useSeries(clusterId: string, metrics: Readonly<Ref<readonly Metr
   }
   watch([metrics, range], ([wanted, { fromMs, toMs }]) => {
     const spanMs = toMs - fromMs
-    const fresh = read !== null && read.metrics === wanted && Math.abs(read.spanMs - spanMs) <= spanMs * LIMITS.spanShare
+    const fresh =
+      read !== null && read.metrics === wanted && Math.abs(read.spanMs - spanMs) <= spanMs * LIMITS.spanShare
     if (!fresh && read?.metrics !== wanted) series.value = null
     if (!fresh) borrowed.value = null
     const moved = Math.abs(toMs - (read?.toMs ?? 0))
     if (!fresh || moved >= Math.max(LIMITS.readEveryMsMin, spanMs * LIMITS.readEveryShare)) void fetchNow()
   })
-  watch(() => toValue(nodeIds)?.join(), () => void fetchNow(), { immediate: true })
-  watch(() => sources.of(clusterId), () => {
-    borrowed.value = null
-    void fetchNow()
-  })
+  watch(
+    () => toValue(nodeIds)?.join(),
+    () => void fetchNow(),
+    { immediate: true },
+  )
+  watch(
+    () => sources.of(clusterId),
+    () => {
+      borrowed.value = null
+      void fetchNow()
+    },
+  )
   onScopeDispose(() => run?.abort())
-  return { series: computed(() => (borrowed.value === null ? series.value : withBorrowed(series.value ?? [], borrowed.value.series))), failure }
+  return {
+    series: computed(() =>
+      borrowed.value === null ? series.value : withBorrowed(series.value ?? [], borrowed.value.series),
+    ),
+    failure,
+  }
 }

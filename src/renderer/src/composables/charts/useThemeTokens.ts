@@ -14,13 +14,27 @@ export interface ChartColours {
 }
 
 const tonesOf = (token: (name: string) => string): ChartColours['tones'] => ({
-  leader: token('--accent'), lost: token('--state-lost'), risk: token('--state-risk'), plain: token('--text-3'), faint: token('--line-strong'), strong: token('--text-1'),
+  leader: token('--accent'),
+  lost: token('--state-lost'),
+  risk: token('--state-risk'),
+  plain: token('--text-3'),
+  faint: token('--line-strong'),
+  strong: token('--text-1'),
 })
-const BEFORE: ChartColours = { series: ['#888'], tones: tonesOf(() => '#888'), grid: '#8884', text: '#888', strong: '#888', ground: '#fff', moment: '#888', font: 'sans-serif' }
+const BEFORE: ChartColours = {
+  series: ['#888'],
+  tones: tonesOf(() => '#888'),
+  grid: '#8884',
+  text: '#888',
+  strong: '#888',
+  ground: '#fff',
+  moment: '#888',
+  font: 'sans-serif',
+}
 export const SERIES_COLOURS = 7
 
 export const colourOf = ({ colour }: ChartSeries, { series, tones, strong }: ChartColours): string =>
-  (typeof colour === 'number' ? series[(colour - 1) % series.length] ?? strong : tones[colour])
+  typeof colour === 'number' ? (series[(colour - 1) % series.length] ?? strong) : tones[colour]
 
 export function readChartColours(element: Element): ChartColours {
   const style = getComputedStyle(element)
@@ -28,14 +42,21 @@ export function readChartColours(element: Element): ChartColours {
   return {
     series: Array.from({ length: SERIES_COLOURS }, (_, index) => token(`--series-${index + 1}`)),
     tones: tonesOf(token),
-    grid: token('--line'), text: token('--text-3'), strong: token('--text-1'), ground: token('--surface-2'), moment: token('--past'), font: style.fontFamily || 'sans-serif',
+    grid: token('--line'),
+    text: token('--text-3'),
+    strong: token('--text-1'),
+    ground: token('--surface-2'),
+    moment: token('--past'),
+    font: style.fontFamily || 'sans-serif',
   }
 }
 
 export function useThemeTokens(element: Readonly<Ref<Element | null>>): ShallowRef<ChartColours> {
   const colours = shallowRef(BEFORE)
   let observer: MutationObserver | undefined
-  const read = (): void => { if (element.value) colours.value = readChartColours(element.value) }
+  const read = (): void => {
+    if (element.value) colours.value = readChartColours(element.value)
+  }
   onMounted(() => {
     read()
     observer = new MutationObserver(read)

@@ -11,15 +11,25 @@ export const SPANS_MIN = [5, 15, 60, 360, 1440] as const
 export const LONG_SPANS_MIN = [10_080, 43_200, 129_600] as const
 
 /** `isOfSeries`: the stretch is for charts, which a Prometheus takes back beyond what is recorded. */
-export function useTimeRange(spanMs: MaybeRefOrGetter<number>, clusterId: string, isOfSeries = true): Readonly<ShallowRef<TimeRange>> {
+export function useTimeRange(
+  spanMs: MaybeRefOrGetter<number>,
+  clusterId: string,
+  isOfSeries = true,
+): Readonly<ShallowRef<TimeRange>> {
   const time = useTime()
   const clusters = useClusters()
   const sources = useSources()
-  const recordedFromMs = (): number => (isOfSeries && sources.of(clusterId) !== null ? 0 : Math.max(time.recordedFromMs ?? 0, clusters.byId(clusterId)?.createdAtMs ?? 0))
+  const recordedFromMs = (): number =>
+    isOfSeries && sources.of(clusterId) !== null
+      ? 0
+      : Math.max(time.recordedFromMs ?? 0, clusters.byId(clusterId)?.createdAtMs ?? 0)
   const range = shallowRef(rangeAround(null, time.viewMs, Date.now(), toValue(spanMs), recordedFromMs()))
-  watch([() => time.viewMs, () => time.nowMs, () => toValue(spanMs), recordedFromMs], ([viewMs, nowMs, span, fromMs], [, , spanBefore]) => {
-    const next = rangeAround(span === spanBefore ? range.value : null, viewMs, nowMs, span, fromMs)
-    if (next.fromMs !== range.value.fromMs || next.toMs !== range.value.toMs) range.value = next
-  })
+  watch(
+    [() => time.viewMs, () => time.nowMs, () => toValue(spanMs), recordedFromMs],
+    ([viewMs, nowMs, span, fromMs], [, , spanBefore]) => {
+      const next = rangeAround(span === spanBefore ? range.value : null, viewMs, nowMs, span, fromMs)
+      if (next.fromMs !== range.value.fromMs || next.toMs !== range.value.toMs) range.value = next
+    },
+  )
   return range
 }

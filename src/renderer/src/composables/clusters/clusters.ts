@@ -10,7 +10,8 @@ export const useClusters = defineStore('clusters', () => {
   const list = shallowRef<readonly ClusterInfo[] | null>(null)
   useStream('clusters.watch', {}, (clusters) => (list.value = clusters))
 
-  const byId = (clusterId: string): ClusterInfo | null => list.value?.find((cluster) => cluster.id === clusterId) ?? null
+  const byId = (clusterId: string): ClusterInfo | null =>
+    list.value?.find((cluster) => cluster.id === clusterId) ?? null
   /** Moves a cluster before another (or to the end), shown at once. */
   async function move(clusterId: string, beforeId: string | null): Promise<void> {
     const moved = byId(clusterId)

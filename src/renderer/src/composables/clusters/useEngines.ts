@@ -10,6 +10,9 @@ export function useEngines(): ShallowRef<readonly EngineDescription[]> {
   const client = useConsole()
   const engines = lists.get(client) ?? shallowRef<readonly EngineDescription[]>([])
   lists.set(client, engines)
-  if (engines.value.length === 0) void client.call('engines.known', {}).then((known) => { if (known.ok) engines.value = known.value })
+  if (engines.value.length === 0)
+    void client.call('engines.known', {}).then((known) => {
+      if (known.ok) engines.value = known.value
+    })
   return engines
 }

@@ -7,8 +7,15 @@ describe('fuzzy search', () => {
     expect(fuzzyScore('rpl', 'replication')).not.toBeNull()
   })
   it('puts runs and beginnings of words first', () => {
-    expect(fuzzyFilter('lo', ['Start a local cluster', 'Go to the overview, slowly over', 'Local cluster'], (text) => text)[0]).toBe('Local cluster')
+    expect(
+      fuzzyFilter(
+        'lo',
+        ['Start a local cluster', 'Go to the overview, slowly over', 'Local cluster'],
+        (text) => text,
+      )[0],
+    ).toBe('Local cluster')
   })
   it('finds in Chinese', () => expect(fuzzyFilter('集群', ['总览', '本地集群'], (text) => text)).toEqual(['本地集群']))
-  it('leaves the order alone while nothing is typed', () => expect(fuzzyFilter(' ', ['b', 'a'], (text) => text)).toEqual(['b', 'a']))
+  it('leaves the order alone while nothing is typed', () =>
+    expect(fuzzyFilter(' ', ['b', 'a'], (text) => text)).toEqual(['b', 'a']))
 })

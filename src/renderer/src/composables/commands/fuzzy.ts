@@ -1,6 +1,6 @@
 /**
- * How well a query fits a text: null where its letters do not occur in order. Higher is better: runs of letters, beginnings of words
- * and early hits count more.
+ * How well a query fits a text: null where its letters do not occur in order. Higher is better: runs of letters,
+ * beginnings of words and early hits count more.
  */
 export function fuzzyScore(query: string, text: string): number | null {
   const wanted = query.toLocaleLowerCase().replace(/\s+/g, '')
@@ -19,7 +19,11 @@ export function fuzzyScore(query: string, text: string): number | null {
 }
 
 /** Things that fit the query, the best first; all of them in their own order where the query is empty. */
-export function fuzzyFilter<Thing>(query: string, things: readonly Thing[], textOf: (thing: Thing) => string): readonly Thing[] {
+export function fuzzyFilter<Thing>(
+  query: string,
+  things: readonly Thing[],
+  textOf: (thing: Thing) => string,
+): readonly Thing[] {
   if (query.trim() === '') return things
   return things
     .map((thing) => ({ thing, score: fuzzyScore(query, textOf(thing)) }))

@@ -6,8 +6,17 @@ import EpochTimelineView from './EpochTimelineView.vue'
 import { lanesOf } from './lanes'
 
 const i18n = createI18n({
-  legacy: false, locale: 'en', missingWarn: false, fallbackWarn: false,
-  messages: { en: { sentences: { 'fence·raft-term': 'term' }, consensus: { timeline: { reading: '{name} {role} {epoch}', nothing: '{name} silent' } }, drawing: { roles: { leader: 'leads', follower: 'follows' } } } },
+  legacy: false,
+  locale: 'en',
+  missingWarn: false,
+  fallbackWarn: false,
+  messages: {
+    en: {
+      sentences: { 'fence·raft-term': 'term' },
+      consensus: { timeline: { reading: '{name} {role} {epoch}', nothing: '{name} silent' } },
+      drawing: { roles: { leader: 'leads', follower: 'follows' } },
+    },
+  },
 })
 const fence = { kind: 'raft-term' as const, value: 7n }
 const timeline: EpochTimeline = {
@@ -18,7 +27,23 @@ const timeline: EpochTimeline = {
   marks: [{ atMs: 300, kind: 'leader-elected', nodeId: 'n1', fence }],
 }
 const range = { fromMs: 0, toMs: 1000 }
-const show = () => mount(EpochTimelineView, { props: { lanes: lanesOf(timeline, [{ id: 'n1', name: 'n1' }, { id: 'n2', name: 'n2' }], range), range, momentMs: null, pending: false }, global: { plugins: [i18n] } })
+const show = () =>
+  mount(EpochTimelineView, {
+    props: {
+      lanes: lanesOf(
+        timeline,
+        [
+          { id: 'n1', name: 'n1' },
+          { id: 'n2', name: 'n2' },
+        ],
+        range,
+      ),
+      range,
+      momentMs: null,
+      pending: false,
+    },
+    global: { plugins: [i18n] },
+  })
 const read = (view: ReturnType<typeof show>): string => view.find('[role="slider"]').attributes('aria-valuetext') ?? ''
 
 describe('the epoch timeline by keyboard', () => {

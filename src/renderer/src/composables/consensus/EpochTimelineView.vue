@@ -1,5 +1,7 @@
 <script setup lang="ts">
-/** Swimlanes of roles and epochs. Role as pattern, epoch as hue with its number, elections as marks, silence as a gap. */
+/**
+ * Swimlanes of roles and epochs. Role as pattern, epoch as hue with its number, elections as marks, silence as a gap.
+ */
 import { computed, ref, useId, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { clockText, tickStepMs, tickText, timeTicks } from '../charts/axis'
@@ -32,7 +34,9 @@ const root = useTemplateRef<HTMLElement>('root')
 const room = useRoom(root)
 const NARROW_PX = 560
 /** The room for names before the lanes. */
-const names = computed(() => (room.value.width < NARROW_PX ? 52 : Math.max(96, namesWidthPx(props.lanes.map(({ name }) => name)) + 12)))
+const names = computed(() =>
+  room.value.width < NARROW_PX ? 52 : Math.max(96, namesWidthPx(props.lanes.map(({ name }) => name)) + 12),
+)
 const id = useId()
 const cursorMs = ref<number | null>(null)
 const laneAt = ref(0)
@@ -52,7 +56,15 @@ const ticks = computed(() => {
 /** Thinner than this a stretch cannot be seen; a reign is drawn at least this wide, so that short ones are not lost. */
 const SEEN_PX = 0.5
 const LEADING_MIN_PX = 2
-interface Bar { readonly key: string; readonly x: number; readonly width: number; readonly kind: ReturnType<typeof kindOf>; readonly hue: string; readonly hueIndex: number; readonly text: string | null }
+interface Bar {
+  readonly key: string
+  readonly x: number
+  readonly width: number
+  readonly kind: ReturnType<typeof kindOf>
+  readonly hue: string
+  readonly hueIndex: number
+  readonly text: string | null
+}
 function barOf(span: LaneSpan, index: number, before: LaneSpan | undefined): Bar | null {
   const kind = kindOf(span)
   const wide = (span.end - span.start) * width.value
@@ -62,11 +74,21 @@ function barOf(span: LaneSpan, index: number, before: LaneSpan | undefined): Bar
   const isNew = !before || epochText(before.fence) !== epoch || kindOf(before) !== kind
   const label = epoch !== null && isNew && shown > epoch.length * 7 + 12 ? epoch : null
   return {
-    key: `${span.fromMs}-${index}`, x: names.value + span.start * width.value, width: shown, kind, text: label,
-    hue: isUnknown(span.fence) ? 'var(--state-unknown)' : epochColour(fenceNumber(span.fence)), hueIndex: isUnknown(span.fence) ? 0 : Number(fenceNumber(span.fence) % BigInt(EPOCH_HUES)) + 1,
+    key: `${span.fromMs}-${index}`,
+    x: names.value + span.start * width.value,
+    width: shown,
+    kind,
+    text: label,
+    hue: isUnknown(span.fence) ? 'var(--state-unknown)' : epochColour(fenceNumber(span.fence)),
+    hueIndex: isUnknown(span.fence) ? 0 : Number(fenceNumber(span.fence) % BigInt(EPOCH_HUES)) + 1,
   }
 }
-const drawn = computed(() => props.lanes.map((lane) => ({ ...lane, bars: lane.spans.map((span, index) => barOf(span, index, lane.spans[index - 1])).filter((bar) => bar !== null) })))
+const drawn = computed(() =>
+  props.lanes.map((lane) => ({
+    ...lane,
+    bars: lane.spans.map((span, index) => barOf(span, index, lane.spans[index - 1])).filter((bar) => bar !== null),
+  })),
+)
 
 /** With the word of its kind: term 7, ballot 7.n2, view 3. */
 function epochWords(fence: Measured<Fence>): string {
@@ -78,10 +100,17 @@ function describe(lane: Lane, atMs: number): string {
   const epoch = epochText(span.fence)
   const kind = kindOf(span)
   const isPlaced = props.route !== undefined && kind !== 'candidate' && span.role !== 'witness'
-  const role = kind === 'unreachable' || kind === 'unknown' || isUnknown(span.role) ? t(`consensus.kinds.${kind}`) : t(isPlaced ? `route.${props.route}.roles.${kind}` : `drawing.roles.${span.role}`)
-  return epoch === null ? `${lane.name}: ${role}` : t('consensus.timeline.reading', { name: lane.name, role, epoch: epochWords(span.fence) })
+  const role =
+    kind === 'unreachable' || kind === 'unknown' || isUnknown(span.role)
+      ? t(`consensus.kinds.${kind}`)
+      : t(isPlaced ? `route.${props.route}.roles.${kind}` : `drawing.roles.${span.role}`)
+  return epoch === null
+    ? `${lane.name}: ${role}`
+    : t('consensus.timeline.reading', { name: lane.name, role, epoch: epochWords(span.fence) })
 }
-const readings = computed(() => (cursorMs.value === null ? [] : props.lanes.map((lane) => describe(lane, cursorMs.value ?? 0))))
+const readings = computed(() =>
+  cursorMs.value === null ? [] : props.lanes.map((lane) => describe(lane, cursorMs.value ?? 0)),
+)
 const valueText = computed(() => {
   const at = cursorMs.value ?? props.momentMs ?? props.range.toMs
   const lane = props.lanes[laneAt.value]
@@ -89,7 +118,13 @@ const valueText = computed(() => {
 })
 const nearCursor = computed(() => {
   const at = cursorMs.value
-  return at === null ? [] : props.lanes.flatMap((lane) => lane.marks.filter((mark) => Math.abs(mark.atMs - at) < (spanMs.value / width.value) * 5).map((mark) => ({ ...mark, name: lane.name })))
+  return at === null
+    ? []
+    : props.lanes.flatMap((lane) =>
+        lane.marks
+          .filter((mark) => Math.abs(mark.atMs - at) < (spanMs.value / width.value) * 5)
+          .map((mark) => ({ ...mark, name: lane.name })),
+      )
 })
 
 function onMove(event: PointerEvent): void {
@@ -101,7 +136,10 @@ function onKey(event: KeyboardEvent): void {
   const at = cursorMs.value ?? props.momentMs ?? props.range.toMs
   const within = (value: number): number => Math.round(Math.min(props.range.toMs, Math.max(props.range.fromMs, value)))
   const direction = event.key === 'ArrowLeft' ? -1 : event.key === 'ArrowRight' ? 1 : null
-  if (direction !== null) cursorMs.value = within(event.shiftKey ? at + (direction * spanMs.value) / 100 : (nextChange(props.lanes, at, direction) ?? at))
+  if (direction !== null)
+    cursorMs.value = within(
+      event.shiftKey ? at + (direction * spanMs.value) / 100 : (nextChange(props.lanes, at, direction) ?? at),
+    )
   else if (event.key === 'ArrowDown') laneAt.value = Math.min(props.lanes.length - 1, laneAt.value + 1)
   else if (event.key === 'ArrowUp') laneAt.value = Math.max(0, laneAt.value - 1)
   else if (event.key === 'Home') cursorMs.value = props.range.fromMs
@@ -120,48 +158,143 @@ function onClick(): void {
 <template>
   <div ref="root" class="timeline" :class="{ pending, stacked }">
     <svg
-      class="lanes" :height="height" width="100%" role="slider" tabindex="0" :aria-label="t('consensus.timeline.label')" :aria-valuemin="range.fromMs"
-      :aria-valuemax="range.toMs" :aria-valuenow="cursorMs ?? momentMs ?? range.toMs" :aria-valuetext="valueText"
-      @pointermove="onMove" @pointerleave="cursorMs = null" @click="onClick" @keydown="onKey" @blur="cursorMs = null"
+      class="lanes"
+      :height="height"
+      width="100%"
+      role="slider"
+      tabindex="0"
+      :aria-label="t('consensus.timeline.label')"
+      :aria-valuemin="range.fromMs"
+      :aria-valuemax="range.toMs"
+      :aria-valuenow="cursorMs ?? momentMs ?? range.toMs"
+      :aria-valuetext="valueText"
+      @pointermove="onMove"
+      @pointerleave="cursorMs = null"
+      @click="onClick"
+      @keydown="onKey"
+      @blur="cursorMs = null"
     >
       <defs>
-        <pattern v-for="hue of EPOCH_HUES" :id="`${id}-${hue}`" :key="hue" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
+        <pattern
+          v-for="hue of EPOCH_HUES"
+          :id="`${id}-${hue}`"
+          :key="hue"
+          width="6"
+          height="6"
+          patternUnits="userSpaceOnUse"
+          patternTransform="rotate(45)"
+        >
           <rect width="3" height="6" :style="{ fill: `var(--epoch-${hue})` }" />
         </pattern>
       </defs>
       <g class="axis">
         <g v-for="tick of ticks" :key="tick.atMs">
-          <line :x1="tick.x" :x2="tick.x" y1="0" :y2="height - AXIS" /><text v-if="!stacked" :x="tick.x" :y="height - 6" text-anchor="middle">{{ tick.text }}</text>
+          <line :x1="tick.x" :x2="tick.x" y1="0" :y2="height - AXIS" />
+          <text v-if="!stacked" :x="tick.x" :y="height - 6" text-anchor="middle">{{ tick.text }}</text>
         </g>
       </g>
-      <g v-for="(lane, index) of drawn" :key="lane.nodeId" class="lane" :class="{ current: index === laneAt }" :transform="`translate(0 ${index * LANE})`">
+      <g
+        v-for="(lane, index) of drawn"
+        :key="lane.nodeId"
+        class="lane"
+        :class="{ current: index === laneAt }"
+        :transform="`translate(0 ${index * LANE})`"
+      >
         <text class="name" x="0" :y="LANE / 2 + 4">{{ lane.name }}</text>
         <line class="base" :x1="names" :x2="names + width" :y1="LANE / 2" :y2="LANE / 2" />
         <g v-for="bar of lane.bars" :key="bar.key" :class="bar.kind" :style="{ '--hue': bar.hue }">
-          <rect v-if="bar.kind === 'leading'" :x="bar.x" :width="bar.width" y="7" :height="LANE - 14" rx="2" class="solid" />
-          <rect v-else-if="bar.kind === 'candidate'" :x="bar.x" :width="bar.width" y="7" :height="LANE - 14" class="hatched" :fill="bar.hueIndex ? `url(#${id}-${bar.hueIndex})` : 'none'" />
-          <rect v-else-if="bar.kind === 'following'" :x="bar.x" :width="bar.width" :y="LANE / 2 - 4" height="8" class="thin" />
-          <line v-else-if="bar.kind === 'learning'" :x1="bar.x" :x2="bar.x + bar.width" :y1="LANE / 2" :y2="LANE / 2" class="dashes" />
-          <line v-else-if="bar.kind === 'unreachable'" :x1="bar.x" :x2="bar.x + bar.width" :y1="LANE / 2" :y2="LANE / 2" class="silent" />
+          <rect
+            v-if="bar.kind === 'leading'"
+            :x="bar.x"
+            :width="bar.width"
+            y="7"
+            :height="LANE - 14"
+            rx="2"
+            class="solid"
+          />
+          <rect
+            v-else-if="bar.kind === 'candidate'"
+            :x="bar.x"
+            :width="bar.width"
+            y="7"
+            :height="LANE - 14"
+            class="hatched"
+            :fill="bar.hueIndex ? `url(#${id}-${bar.hueIndex})` : 'none'"
+          />
+          <rect
+            v-else-if="bar.kind === 'following'"
+            :x="bar.x"
+            :width="bar.width"
+            :y="LANE / 2 - 4"
+            height="8"
+            class="thin"
+          />
+          <line
+            v-else-if="bar.kind === 'learning'"
+            :x1="bar.x"
+            :x2="bar.x + bar.width"
+            :y1="LANE / 2"
+            :y2="LANE / 2"
+            class="dashes"
+          />
+          <line
+            v-else-if="bar.kind === 'unreachable'"
+            :x1="bar.x"
+            :x2="bar.x + bar.width"
+            :y1="LANE / 2"
+            :y2="LANE / 2"
+            class="silent"
+          />
           <line v-else :x1="bar.x" :x2="bar.x + bar.width" :y1="LANE / 2" :y2="LANE / 2" class="dots" />
-          <text v-if="bar.text" class="term" :class="{ inside: bar.kind === 'leading' }" :x="bar.x + 5" :y="bar.kind === 'leading' ? LANE / 2 + 4 : LANE / 2 - 7">{{ bar.text }}</text>
+          <text
+            v-if="bar.text"
+            class="term"
+            :class="{ inside: bar.kind === 'leading' }"
+            :x="bar.x + 5"
+            :y="bar.kind === 'leading' ? LANE / 2 + 4 : LANE / 2 - 7"
+          >
+            {{ bar.text }}
+          </text>
         </g>
-        <g v-for="mark of lane.marks" :key="`${mark.kind}${mark.atMs}`" class="mark" :class="mark.kind" :transform="`translate(${placeOf(mark.atMs)} 0)`">
+        <g
+          v-for="mark of lane.marks"
+          :key="`${mark.kind}${mark.atMs}`"
+          class="mark"
+          :class="mark.kind"
+          :transform="`translate(${placeOf(mark.atMs)} 0)`"
+        >
           <path v-if="mark.kind === 'leader-elected'" d="M0 7L-4.5 0H4.5Z" />
           <path v-else-if="mark.kind === 'election-started'" d="M0 0L4 4L0 8L-4 4Z" />
           <path v-else d="M-3.5 33L3.5 40M-3.5 40L3.5 33" />
         </g>
       </g>
       <g v-if="forkMs !== undefined" class="fork">
-        <rect :x="names" :width="placeOf(forkMs) - names" :height="height - AXIS" /><path :d="`M${placeOf(forkMs)} 0V${height - AXIS}`" />
+        <rect :x="names" :width="placeOf(forkMs) - names" :height="height - AXIS" />
+        <path :d="`M${placeOf(forkMs)} 0V${height - AXIS}`" />
       </g>
-      <line v-if="momentMs !== null && momentMs >= range.fromMs && momentMs <= range.toMs" class="moment" :x1="placeOf(momentMs)" :x2="placeOf(momentMs)" y1="0" :y2="height - AXIS" />
-      <line v-if="cursorMs !== null" class="cursor" :x1="placeOf(cursorMs)" :x2="placeOf(cursorMs)" y1="0" :y2="height - AXIS" />
+      <line
+        v-if="momentMs !== null && momentMs >= range.fromMs && momentMs <= range.toMs"
+        class="moment"
+        :x1="placeOf(momentMs)"
+        :x2="placeOf(momentMs)"
+        y1="0"
+        :y2="height - AXIS"
+      />
+      <line
+        v-if="cursorMs !== null"
+        class="cursor"
+        :x1="placeOf(cursorMs)"
+        :x2="placeOf(cursorMs)"
+        y1="0"
+        :y2="height - AXIS"
+      />
     </svg>
     <p class="readout" aria-hidden="true" :style="{ paddingLeft: `${names}px` }">
       <template v-if="cursorMs !== null">
         <b>{{ clockText(cursorMs, locale) }}</b><span v-for="reading of readings" :key="reading">{{ reading }}</span>
-        <em v-for="mark of nearCursor" :key="`${mark.kind}${mark.atMs}${mark.nodeId}`">{{ t(`consensus.marks.${mark.kind}`, { name: mark.name, epoch: epochWords(mark.fence) }) }}</em>
+        <em v-for="mark of nearCursor" :key="`${mark.kind}${mark.atMs}${mark.nodeId}`">{{
+          t(`consensus.marks.${mark.kind}`, { name: mark.name, epoch: epochWords(mark.fence) })
+        }}</em>
       </template>
       <span v-else-if="!stacked" class="hint">{{ t('consensus.timeline.hint') }}</span>
     </p>
@@ -169,32 +302,127 @@ function onClick(): void {
 </template>
 
 <style scoped>
-.timeline { min-width: 0; }
-.pending .lane { opacity: 0.6; }
-.lanes { display: block; width: 100%; overflow: visible; cursor: crosshair; font-variant-numeric: tabular-nums; }
-.axis line { stroke: var(--line); }
-.axis text { font-size: 11px; fill: var(--text-3); }
-.name { font-size: 13px; font-weight: var(--weight-medium); fill: var(--text-1); }
-.lanes:focus-visible .current .name { text-decoration: underline; }
-.base { stroke: var(--line); }
-.solid { fill: var(--hue); }
-.hatched { stroke: var(--hue); stroke-width: 1; }
-.thin { fill: color-mix(in srgb, var(--hue) 42%, var(--surface-2)); }
-.dashes { stroke: var(--hue); stroke-width: 5; stroke-dasharray: 8 4; }
-.silent { stroke: var(--state-lost); stroke-width: 1.5; stroke-dasharray: 2 5; }
-.dots { stroke: var(--state-unknown); stroke-width: 1.5; stroke-dasharray: 1 6; }
-.term { font-size: 11px; font-weight: var(--weight-strong); fill: var(--hue); pointer-events: none; }
-.candidate .term { paint-order: stroke; stroke: var(--surface-2); stroke-width: 4px; }
-.term.inside { fill: var(--surface-2); }
-.mark path { fill: var(--text-1); stroke: none; }
-.election-started path { fill: var(--surface-2); stroke: var(--state-risk); stroke-width: 1.5; }
-.leader-lost path { stroke: var(--state-lost); stroke-width: 2; fill: none; }
-.fork rect { fill: var(--surface-2); opacity: 0.6; }
-.fork path { stroke: var(--text-1); stroke-width: 1.5; stroke-dasharray: 5 3; }
-.stacked .readout { min-height: 22px; margin-top: -22px; }
-.moment { stroke: var(--past); stroke-width: 1.5; }
-.cursor { stroke: var(--text-2); stroke-dasharray: 3 3; pointer-events: none; }
-.readout { display: flex; flex-wrap: wrap; gap: 0 var(--space-4); min-height: 2.9em; padding-top: var(--space-1); font-size: var(--text-s); color: var(--text-2); }
-.readout em { font-style: normal; font-weight: var(--weight-medium); color: var(--text-1); }
-.hint { color: var(--text-3); }
+.timeline {
+  min-width: 0;
+}
+.pending .lane {
+  opacity: 0.6;
+}
+.lanes {
+  display: block;
+  width: 100%;
+  overflow: visible;
+  cursor: crosshair;
+  font-variant-numeric: tabular-nums;
+}
+.axis line {
+  stroke: var(--line);
+}
+.axis text {
+  font-size: 11px;
+  fill: var(--text-3);
+}
+.name {
+  font-size: 13px;
+  font-weight: var(--weight-medium);
+  fill: var(--text-1);
+}
+.lanes:focus-visible .current .name {
+  text-decoration: underline;
+}
+.base {
+  stroke: var(--line);
+}
+.solid {
+  fill: var(--hue);
+}
+.hatched {
+  stroke: var(--hue);
+  stroke-width: 1;
+}
+.thin {
+  fill: color-mix(in srgb, var(--hue) 42%, var(--surface-2));
+}
+.dashes {
+  stroke: var(--hue);
+  stroke-width: 5;
+  stroke-dasharray: 8 4;
+}
+.silent {
+  stroke: var(--state-lost);
+  stroke-width: 1.5;
+  stroke-dasharray: 2 5;
+}
+.dots {
+  stroke: var(--state-unknown);
+  stroke-width: 1.5;
+  stroke-dasharray: 1 6;
+}
+.term {
+  font-size: 11px;
+  font-weight: var(--weight-strong);
+  fill: var(--hue);
+  pointer-events: none;
+}
+.candidate .term {
+  paint-order: stroke;
+  stroke: var(--surface-2);
+  stroke-width: 4px;
+}
+.term.inside {
+  fill: var(--surface-2);
+}
+.mark path {
+  fill: var(--text-1);
+  stroke: none;
+}
+.election-started path {
+  fill: var(--surface-2);
+  stroke: var(--state-risk);
+  stroke-width: 1.5;
+}
+.leader-lost path {
+  stroke: var(--state-lost);
+  stroke-width: 2;
+  fill: none;
+}
+.fork rect {
+  fill: var(--surface-2);
+  opacity: 0.6;
+}
+.fork path {
+  stroke: var(--text-1);
+  stroke-width: 1.5;
+  stroke-dasharray: 5 3;
+}
+.stacked .readout {
+  min-height: 22px;
+  margin-top: -22px;
+}
+.moment {
+  stroke: var(--past);
+  stroke-width: 1.5;
+}
+.cursor {
+  stroke: var(--text-2);
+  stroke-dasharray: 3 3;
+  pointer-events: none;
+}
+.readout {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 0 var(--space-4);
+  min-height: 2.9em;
+  padding-top: var(--space-1);
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
+.readout em {
+  font-style: normal;
+  font-weight: var(--weight-medium);
+  color: var(--text-1);
+}
+.hint {
+  color: var(--text-3);
+}
 </style>

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** Who says what. What differs is marked by shape and word as well as by colour; each cell tells whose word it is and how old. */
+/**
+ * Who says what. What differs is marked by shape and word as well as by colour; each cell tells whose word it is and
+ * how old.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { DisagreementMatrix, MatrixCell, MatrixColumn } from '../../../../core/observe/types'
@@ -34,30 +37,73 @@ function textOf(cell: MatrixCell): string {
   if (FIGURES.includes(cell.column) && /^\d+$/.test(value)) return numberFormat(locale.value).format(BigInt(value))
   return value
 }
-const epochOf = (cell: MatrixCell): bigint | null => (cell.column === 'fence' && 'value' in cell.claim ? numberOfText(cell.claim.value) : null)
-const epochWord = (cell: MatrixCell): string => (props.fenceKind === undefined ? textOf(cell) : t(`drawing.epochs.${props.fenceKind}`, { value: textOf(cell) }))
-const differing = computed(() => props.matrix.rows.flatMap((row) => row.cells.filter((cell) => cell.verdict === 'differs').map((cell) => `${row.name}: ${headingOf(cell.column)}`)))
+const epochOf = (cell: MatrixCell): bigint | null =>
+  cell.column === 'fence' && 'value' in cell.claim ? numberOfText(cell.claim.value) : null
+const epochWord = (cell: MatrixCell): string =>
+  props.fenceKind === undefined ? textOf(cell) : t(`drawing.epochs.${props.fenceKind}`, { value: textOf(cell) })
+const differing = computed(() =>
+  props.matrix.rows.flatMap((row) =>
+    row.cells.filter((cell) => cell.verdict === 'differs').map((cell) => `${row.name}: ${headingOf(cell.column)}`),
+  ),
+)
 </script>
 
 <template>
   <div class="scroll">
     <table class="matrix">
-      <caption class="visually-hidden">{{ t('consensus.matrix.caption') }} {{ differing.length ? t('consensus.matrix.differing', { where: differing.join('; ') }) : t('consensus.matrix.agree') }}</caption>
+      <caption class="visually-hidden">
+        {{ t('consensus.matrix.caption') }}
+        {{
+          differing.length
+            ? t('consensus.matrix.differing', { where: differing.join('; ') })
+            : t('consensus.matrix.agree')
+        }}
+      </caption>
       <thead>
         <tr>
           <th scope="col">{{ t('consensus.matrix.who') }}</th>
-          <th v-for="column of matrix.columns" :key="column" scope="col" :class="{ figure: FIGURES.includes(column) || column === 'age' }">{{ headingOf(column) }}</th>
+          <th
+            v-for="column of matrix.columns"
+            :key="column"
+            scope="col"
+            :class="{ figure: FIGURES.includes(column) || column === 'age' }"
+          >
+            {{ headingOf(column) }}
+          </th>
         </tr>
       </thead>
       <tbody>
         <tr v-for="row of matrix.rows" :key="row.nodeId" :class="{ stale: row.stale }">
           <th scope="row">{{ row.name }}</th>
-          <td v-for="cell of row.cells" :key="cell.column" :class="[cell.verdict, { figure: FIGURES.includes(cell.column) || cell.column === 'age' }]" :data-cell="`${row.nodeId}/${cell.column}`">
+          <td
+            v-for="cell of row.cells"
+            :key="cell.column"
+            :class="[cell.verdict, { figure: FIGURES.includes(cell.column) || cell.column === 'age' }]"
+            :data-cell="`${row.nodeId}/${cell.column}`"
+          >
             <span class="cell">
-              <span v-if="cell.verdict === 'differs'" class="sign" role="img" :aria-label="t('consensus.matrix.verdicts.differs')">≠</span>
-              <span v-else-if="cell.verdict === 'behind'" class="sign" role="img" :aria-label="t('consensus.matrix.verdicts.behind')">◂</span>
+              <span
+                v-if="cell.verdict === 'differs'"
+                class="sign"
+                role="img"
+                :aria-label="t('consensus.matrix.verdicts.differs')"
+                >≠</span
+              >
+              <span
+                v-else-if="cell.verdict === 'behind'"
+                class="sign"
+                role="img"
+                :aria-label="t('consensus.matrix.verdicts.behind')"
+                >◂</span
+              >
               <ClaimText :claim="cell.claim" :by-name="row.name" :now-ms="nowMs" :text="textOf(cell)">
-                <EpochChip v-if="epochOf(cell) !== null" :value="epochOf(cell) ?? 0n" :shown="textOf(cell)" :word="epochWord(cell)" bare /><template v-else>{{ textOf(cell) }}</template>
+                <EpochChip
+                  v-if="epochOf(cell) !== null"
+                  :value="epochOf(cell) ?? 0n"
+                  :shown="textOf(cell)"
+                  :word="epochWord(cell)"
+                  bare
+                /><template v-else>{{ textOf(cell) }}</template>
               </ClaimText>
             </span>
           </td>
@@ -68,14 +114,47 @@ const differing = computed(() => props.matrix.rows.flatMap((row) => row.cells.fi
 </template>
 
 <style scoped>
-.scroll { overflow-x: auto; }
-.matrix { width: 100%; font-variant-numeric: tabular-nums; }
-th, td { padding: 5px var(--space-3); border-bottom: 1px solid var(--line); text-align: left; white-space: nowrap; }
-tbody th { font-weight: var(--weight-strong); }
-.figure { text-align: right; }
-.cell { display: inline-flex; align-items: center; gap: 5px; }
-.sign { font-weight: var(--weight-strong); }
-td.differs { background: var(--state-lost-soft); color: var(--state-lost); box-shadow: inset 0 0 0 1px var(--state-lost); font-weight: var(--weight-medium); }
-td.behind { background: var(--state-risk-soft); color: var(--state-risk); box-shadow: inset 0 0 0 1px var(--state-risk); }
-.stale td:not(.behind) { color: var(--text-3); font-style: italic; }
+.scroll {
+  overflow-x: auto;
+}
+.matrix {
+  width: 100%;
+  font-variant-numeric: tabular-nums;
+}
+th,
+td {
+  padding: 5px var(--space-3);
+  border-bottom: 1px solid var(--line);
+  text-align: left;
+  white-space: nowrap;
+}
+tbody th {
+  font-weight: var(--weight-strong);
+}
+.figure {
+  text-align: right;
+}
+.cell {
+  display: inline-flex;
+  align-items: center;
+  gap: 5px;
+}
+.sign {
+  font-weight: var(--weight-strong);
+}
+td.differs {
+  background: var(--state-lost-soft);
+  color: var(--state-lost);
+  box-shadow: inset 0 0 0 1px var(--state-lost);
+  font-weight: var(--weight-medium);
+}
+td.behind {
+  background: var(--state-risk-soft);
+  color: var(--state-risk);
+  box-shadow: inset 0 0 0 1px var(--state-risk);
+}
+.stale td:not(.behind) {
+  color: var(--text-3);
+  font-style: italic;
+}
 </style>

@@ -33,7 +33,8 @@ const SHARE_PARTS = 100_000n
 const known = (value: Measured<Position>): Position | null => (isUnknown(value) ? null : value)
 
 /** How far a log is known to reach. */
-export const reachOf = ({ last, committed, applied }: LogPositions): Measured<Position> => known(last) ?? known(committed) ?? known(applied) ?? last
+export const reachOf = ({ last, committed, applied }: LogPositions): Measured<Position> =>
+  known(last) ?? known(committed) ?? known(applied) ?? last
 
 export function positionScale(positions: readonly LogPositions[], scope: Scope): PositionScale | null {
   const base = majorityLineage(positions)
@@ -43,27 +44,43 @@ export function positionScale(positions: readonly LogPositions[], scope: Scope):
     return position && position.unit === base.unit && position.lineage === base.lineage ? position.value : null
   }
   const all = positions.flatMap((one) => FIELDS.map((field) => mine(one[field]))).filter((value) => value !== null)
-  const tails = positions.flatMap((one) => [mine(one.applied), mine(one.committed), mine(one.last)]).filter((value) => value !== null)
+  const tails = positions
+    .flatMap((one) => [mine(one.applied), mine(one.committed), mine(one.last)])
+    .filter((value) => value !== null)
   // An empty log begins behind its end: where it begins says nothing of how far it reaches.
-  const to = positions.flatMap((one) => [mine(one.persisted), ...tails]).reduce<bigint>((a, b) => (b === null || a > b ? a : b), 0n)
+  const to = positions
+    .flatMap((one) => [mine(one.persisted), ...tails])
+    .reduce<bigint>((a, b) => (b === null || a > b ? a : b), 0n)
   const lowest = (scope === 'whole' ? all : tails).reduce((a, b) => (a < b ? a : b), to)
   const pad = scope === 'whole' ? 0n : bigMax((to - lowest) / 3n, TAIL_ENTRIES_MIN - (to - lowest))
   const from = bigMax(0n, lowest - bigMax(0n, pad))
   const span = bigMax(1n, to - from)
   // The first entry of a log lies behind its left edge.
-  const beforeFirst = (value: bigint | null): bigint | null => (value === null || base.unit === 'bytes' ? value : bigMax(0n, value - 1n))
+  const beforeFirst = (value: bigint | null): bigint | null =>
+    value === null || base.unit === 'bytes' ? value : bigMax(0n, value - 1n)
   const share = (value: bigint | null): number | null => {
     if (value === null) return null
     const parts = ((value - from) * SHARE_PARTS) / span
     return Number(parts < 0n ? 0n : parts > SHARE_PARTS ? SHARE_PARTS : parts) / Number(SHARE_PARTS)
   }
   return {
-    unit: base.unit, lineage: base.lineage, ...(base.notation && { notation: base.notation }), from, to,
+    unit: base.unit,
+    lineage: base.lineage,
+    ...(base.notation && { notation: base.notation }),
+    from,
+    to,
     bars: positions.map((one) => {
       const last = mine(reachOf(one))
       return {
-        nodeId: one.nodeId, name: one.name, first: share(beforeFirst(mine(one.firstAvailable))), applied: share(mine(one.applied)), committed: share(mine(one.committed)),
-        persisted: share(mine(one.persisted)), last: share(last), missing: last === null ? null : to - last, positions: one,
+        nodeId: one.nodeId,
+        name: one.name,
+        first: share(beforeFirst(mine(one.firstAvailable))),
+        applied: share(mine(one.applied)),
+        committed: share(mine(one.committed)),
+        persisted: share(mine(one.persisted)),
+        last: share(last),
+        missing: last === null ? null : to - last,
+        positions: one,
         foreignLineage: FIELDS.some((field) => known(one[field]) !== null && mine(one[field]) === null),
       }
     }),

@@ -12,7 +12,12 @@ interface Open {
 /** The drawer at the right edge. One page at a time shows something in it. */
 export const useDrawer = defineStore('drawer', () => {
   const open = shallowRef<Open | null>(null)
-  return { open, title: computed(() => open.value?.title ?? ''), isOpen: computed(() => open.value !== null), close: () => open.value?.close() }
+  return {
+    open,
+    title: computed(() => open.value?.title ?? ''),
+    isOpen: computed(() => open.value !== null),
+    close: () => open.value?.close(),
+  }
 })
 
 /** Keeps the drawer open while `title` is not null; `onClose` is called when the user closes it. */
@@ -23,9 +28,13 @@ export function useDrawerContent(title: MaybeRefOrGetter<string | null>, onClose
     if (drawer.open === mine) drawer.open = null
     mine = null
   }
-  watch(() => toValue(title), (next) => {
-    if (next === null) return release()
-    drawer.open = mine = { title: next, close: onClose }
-  }, { immediate: true })
+  watch(
+    () => toValue(title),
+    (next) => {
+      if (next === null) return release()
+      drawer.open = mine = { title: next, close: onClose }
+    },
+    { immediate: true },
+  )
   onScopeDispose(release)
 }

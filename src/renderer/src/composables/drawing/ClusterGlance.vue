@@ -24,7 +24,14 @@ const note = computed(() => (derivation.value?.shards ? t('shards.rolesInBrief')
 
 <template>
   <Panel :heading="heading ?? cluster.name" :note="note" flush>
-    <ClusterDrawing v-if="kind === 'svg'" :label="cluster.name" :nodes="nodes" :links="links" :follows="follows" @select="$emit('open')" />
+    <ClusterDrawing
+      v-if="kind === 'svg'"
+      :label="cluster.name"
+      :nodes="nodes"
+      :links="links"
+      :follows="follows"
+      @select="$emit('open')"
+    />
     <ClusterCanvas v-else :label="cluster.name" :nodes="nodes" :links="wires" @select="$emit('open')" />
   </Panel>
 </template>

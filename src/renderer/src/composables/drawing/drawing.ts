@@ -9,17 +9,29 @@ import { numberFormat } from '../../ui/intl'
 export type Say = (key: string, parameters?: Readonly<Record<string, string | number>>) => string
 
 /** Whom each member says it follows, where links are not measured at all; nothing is said of the leader itself. */
-export function followsOf(observations: readonly NodeObservation[]): readonly { readonly from: string; readonly to: string }[] {
+export function followsOf(
+  observations: readonly NodeObservation[],
+): readonly { readonly from: string; readonly to: string }[] {
   /** One that does not name its source follows the only member that lists it, or that leads its group. */
   const sourceOf = (nodeId: string, own: GroupObservation): string | null => {
     if (!isUnknown(own.leaderId)) return own.leaderId
-    const feeds = ({ groupId, role, peers }: GroupObservation): boolean => groupId === own.groupId && (own.rule === 'primary' ? peers.some(({ id }) => id === nodeId) : role === 'leader')
-    const [source, rival] = own.rule === 'primary' || own.followsUnnamed ? observations.filter(({ groups }) => groups.some(feeds)) : []
+    const feeds = ({ groupId, role, peers }: GroupObservation): boolean =>
+      groupId === own.groupId && (own.rule === 'primary' ? peers.some(({ id }) => id === nodeId) : role === 'leader')
+    const [source, rival] =
+      own.rule === 'primary' || own.followsUnnamed ? observations.filter(({ groups }) => groups.some(feeds)) : []
     return rival === undefined ? (source?.nodeId ?? null) : null
   }
   return observations.flatMap((observation) => {
-    const leaders = new Set(observation.reachability === 'ok' ? observation.groups.map((group) => (group.purpose === undefined ? sourceOf(observation.nodeId, group) : null)) : [])
-    return [...leaders].flatMap((leaderId) => (typeof leaderId === 'string' && leaderId !== observation.nodeId ? [{ from: observation.nodeId, to: leaderId }] : []))
+    const leaders = new Set(
+      observation.reachability === 'ok'
+        ? observation.groups.map((group) => (group.purpose === undefined ? sourceOf(observation.nodeId, group) : null))
+        : [],
+    )
+    return [...leaders].flatMap((leaderId) =>
+      typeof leaderId === 'string' && leaderId !== observation.nodeId
+        ? [{ from: observation.nodeId, to: leaderId }]
+        : [],
+    )
   })
 }
 
@@ -27,7 +39,22 @@ export function followsOf(observations: readonly NodeObservation[]): readonly { 
 export type ProcessStates = ReadonlyMap<string, NodeProcessState>
 
 /** What is drawn of a member. */
-export const DRAWN = ['id', 'name', 'role', 'fence', 'reachability', 'stale', 'voter', 'half', 'place', 'fedBy', 'domain', 'isDeposed', 'isUnobserved', 'isRefilling'] as const
+export const DRAWN = [
+  'id',
+  'name',
+  'role',
+  'fence',
+  'reachability',
+  'stale',
+  'voter',
+  'half',
+  'place',
+  'fedBy',
+  'domain',
+  'isDeposed',
+  'isUnobserved',
+  'isRefilling',
+] as const
 type Drawn = Pick<TopologyNode, (typeof DRAWN)[number]>
 
 export function glyphOf(node: Drawn, processes: ProcessStates): Glyph {
@@ -46,23 +73,44 @@ export function roleKeyOf(node: Drawn, glyph: Glyph): Glyph | Place | 'damaged' 
   return glyph === 'learner' && node.isRefilling ? 'refilling' : glyph
 }
 
-export function drawingNodes(nodes: readonly Drawn[], processes: ProcessStates, translate: Say): readonly DrawingNode[] {
+export function drawingNodes(
+  nodes: readonly Drawn[],
+  processes: ProcessStates,
+  translate: Say,
+): readonly DrawingNode[] {
   // A thousand members share a handful of words.
   const words: Record<string, string> = {}
   const say = (key: string): string => (words[key] ??= translate(key))
   return nodes.map((node) => {
     const glyph = glyphOf(node, processes)
-    const roleText = say(`drawing.roles.${glyph === 'down' && processes.get(node.id) === 'killed' ? 'killed' : roleKeyOf(node, glyph)}`)
-    const voting = node.half !== undefined ? `${roleText} · ${say(`drawing.halves.${node.half}`)}` : node.voter || node.place !== undefined ? roleText : `${roleText} · ${say('drawing.nonVoter')}`
+    const roleText = say(
+      `drawing.roles.${glyph === 'down' && processes.get(node.id) === 'killed' ? 'killed' : roleKeyOf(node, glyph)}`,
+    )
+    const voting =
+      node.half !== undefined
+        ? `${roleText} · ${say(`drawing.halves.${node.half}`)}`
+        : node.voter || node.place !== undefined
+          ? roleText
+          : `${roleText} · ${say('drawing.nonVoter')}`
     const epoch = isUnknown(node.fence) ? null : node.fence
     const epochText = epoch === null ? null : `${say(`drawing.epochLetter.${epoch.kind}`)}${fenceText(epoch)}`
     const shownRole = node.stale && glyph !== 'down' ? `${voting} · ${say('drawing.stale')}` : voting
     // What is read out begins with what is seen.
     const seen = [node.name, shownRole, epochText].filter(Boolean).join(' ')
     return {
-      id: node.id, name: node.name, glyph, roleText: shownRole,
-      epochText, epoch: epoch === null ? null : fenceNumber(epoch), stale: node.stale, domain: node.domain, fedBy: node.fedBy, isHead: node.place === 'head',
-      description: [seen, node.stale && glyph === 'down' ? say('drawing.stale') : null, node.domain].filter(Boolean).join(', '),
+      id: node.id,
+      name: node.name,
+      glyph,
+      roleText: shownRole,
+      epochText,
+      epoch: epoch === null ? null : fenceNumber(epoch),
+      stale: node.stale,
+      domain: node.domain,
+      fedBy: node.fedBy,
+      isHead: node.place === 'head',
+      description: [seen, node.stale && glyph === 'down' ? say('drawing.stale') : null, node.domain]
+        .filter(Boolean)
+        .join(', '),
     }
   })
 }
@@ -94,7 +142,9 @@ export function rateText(link: TopologyLink, say: Say, locale: string): string |
   const rates = ratesOf(link)
   if (rates.length === 0) return null
   const number = numberFormat(locale, { maximumSignificantDigits: 3 })
-  const named = rates.slice(0, RATE_KINDS_SHOWN).map((rate) => `${kindText(rate.kind, say)} ${number.format(rate.perSecond)}`)
+  const named = rates
+    .slice(0, RATE_KINDS_SHOWN)
+    .map((rate) => `${kindText(rate.kind, say)} ${number.format(rate.perSecond)}`)
   const rest = rates.slice(RATE_KINDS_SHOWN).reduce((sum, rate) => sum + rate.perSecond, 0)
   return `${named.join(' · ')}${rest > 0 ? ` · +${number.format(rest)}` : ''}/s`
 }
@@ -116,19 +166,45 @@ export function faultedLinks(faults: readonly FaultInForce[]): ReadonlySet<strin
   return links
 }
 
-export function drawingLinks(derivation: ClusterDerivation, faults: readonly FaultInForce[], say: Say, locale: string): readonly DrawingLink[] {
+export function drawingLinks(
+  derivation: ClusterDerivation,
+  faults: readonly FaultInForce[],
+  say: Say,
+  locale: string,
+): readonly DrawingLink[] {
   const names = new Map(derivation.topology.nodes.map((node) => [node.id, node.name]))
   const faulted = faultedLinks(faults)
   return derivation.topology.links.map((link) => {
     const rtt = rttText(link.rttMs, locale)
     const rates = rateText(link, say, locale)
-    const title = say('drawing.linkTitle', { from: names.get(link.from) ?? link.from, to: names.get(link.to) ?? link.to })
+    const title = say('drawing.linkTitle', {
+      from: names.get(link.from) ?? link.from,
+      to: names.get(link.to) ?? link.to,
+    })
     const isFaulted = faulted.has(`${link.from}>${link.to}`)
-    const behind = derivation.configuration && derivation.lag.find(({ by, nodeId }) => by === link.from && nodeId === link.to)?.entries
+    const behind =
+      derivation.configuration &&
+      derivation.lag.find(({ by, nodeId }) => by === link.from && nodeId === link.to)?.entries
     return {
-      ...(typeof behind === 'bigint' && { lagText: say('route.behind', { amount: numberFormat(locale, {}).format(behind) }) }),
-      from: link.from, to: link.to, state: link.state, weight: weightOf(link.rttMs), rttText: rtt, rateText: rates, faulted: isFaulted,
-      description: [title, say(`drawing.linkState.${link.state}`), rtt, rates, isFaulted ? say('drawing.faulted') : null].filter((part) => part !== null).join(', '),
+      ...(typeof behind === 'bigint' && {
+        lagText: say('route.behind', { amount: numberFormat(locale, {}).format(behind) }),
+      }),
+      from: link.from,
+      to: link.to,
+      state: link.state,
+      weight: weightOf(link.rttMs),
+      rttText: rtt,
+      rateText: rates,
+      faulted: isFaulted,
+      description: [
+        title,
+        say(`drawing.linkState.${link.state}`),
+        rtt,
+        rates,
+        isFaulted ? say('drawing.faulted') : null,
+      ]
+        .filter((part) => part !== null)
+        .join(', '),
     }
   })
 }

@@ -15,7 +15,13 @@ const { t } = useI18n()
 const client = useConsole()
 const text = ref('')
 const error = ref<string | null>(null)
-const { run, busy, failure } = useRequest((signal: AbortSignal, endpoint: string) => client.call('engines.addEndpoint', { clusterId: props.clusterId, endpoint }, { signal, timeoutMs: THROUGH_HOST_TIMEOUT_MS }))
+const { run, busy, failure } = useRequest((signal: AbortSignal, endpoint: string) =>
+  client.call(
+    'engines.addEndpoint',
+    { clusterId: props.clusterId, endpoint },
+    { signal, timeoutMs: THROUGH_HOST_TIMEOUT_MS },
+  ),
+)
 
 async function add(): Promise<void> {
   const endpoint = text.value.trim()
@@ -26,7 +32,9 @@ async function add(): Promise<void> {
 
 <template>
   <Dialog :open="true" :title="t('attach.member.add')" @update:open="emit('close')">
-    <Field :label="t('attach.member.address')" :hint="t('attach.member.addressHint')" :error="error"><TextInput v-model="text" mono placeholder="host:port" :maxlength="300" @enter="add" /></Field>
+    <Field :label="t('attach.member.address')" :hint="t('attach.member.addressHint')" :error="error"
+      ><TextInput v-model="text" mono placeholder="host:port" :maxlength="300" @enter="add"
+    /></Field>
     <Remedy v-if="failure" role="alert" :failure="failure" />
     <template #foot>
       <Button @press="emit('close')">{{ t('ui.cancel') }}</Button>

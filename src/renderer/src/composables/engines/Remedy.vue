@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** Why a member is out of reach, and what to do. The console's own hint is shown in every language and can be copied, as it may hold a command. */
+/**
+ * Why a member is out of reach, and what to do. The console's own hint is shown in every language and can be copied, as
+ * it may hold a command.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Failure } from '../../../../core/base'
@@ -25,15 +28,43 @@ const hint = computed(() => {
     <p v-if="isTranslated">{{ words.hint }}</p>
     <p :class="{ faint: isTranslated }" lang="en">
       {{ isTranslated ? failure.message : '' }} {{ hint.advice }}
-      <CopyButton v-if="hint.advice && hint.command === null" bare :text="hint.advice" :label="t('attach.report.copyHint')" />
+      <CopyButton
+        v-if="hint.advice && hint.command === null"
+        bare
+        :text="hint.advice"
+        :label="t('attach.report.copyHint')"
+      />
     </p>
-    <p v-if="hint.command !== null" class="command"><code class="mono">{{ hint.command }}</code><CopyButton :text="hint.command" /></p>
+    <p v-if="hint.command !== null" class="command">
+      <code class="mono">{{ hint.command }}</code><CopyButton :text="hint.command" />
+    </p>
   </div>
 </template>
 
 <style scoped>
-.remedy { display: grid; gap: 2px; min-width: 0; overflow-wrap: anywhere; user-select: text; }
-.what { color: var(--state-lost); font-weight: var(--weight-medium); }
-.command { display: flex; align-items: flex-start; justify-content: space-between; gap: var(--space-2); padding: var(--space-2); border: 1px solid var(--line); border-radius: var(--radius-s); background: var(--surface-1); }
-code { align-self: center; white-space: pre-wrap; }
+.remedy {
+  display: grid;
+  gap: 2px;
+  min-width: 0;
+  overflow-wrap: anywhere;
+  user-select: text;
+}
+.what {
+  color: var(--state-lost);
+  font-weight: var(--weight-medium);
+}
+.command {
+  display: flex;
+  align-items: flex-start;
+  justify-content: space-between;
+  gap: var(--space-2);
+  padding: var(--space-2);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-s);
+  background: var(--surface-1);
+}
+code {
+  align-self: center;
+  white-space: pre-wrap;
+}
 </style>

@@ -23,4 +23,5 @@ const joined = (sentences: readonly string[]): string => sentences.filter(Boolea
 export const sentencesOf = ({ text, hint }: Pick<FailureWords, 'text' | 'hint'>): string => joined([text, hint])
 
 /** The same with the facts, for places that take plain text only. */
-export const lineOf = ({ text, hint, detail }: FailureWords): string => joined([text, hint, detail === null ? '' : `(${detail})`])
+export const lineOf = ({ text, hint, detail }: FailureWords): string =>
+  joined([text, hint, detail === null ? '' : `(${detail})`])

@@ -12,5 +12,10 @@ const text = computed(() => fenceText(props.fence))
 </script>
 
 <template>
-  <EpochChip :value="fenceNumber(fence)" :shown="text" :word="t(`drawing.epochs.${fence.kind}`, { value: text })" :bare="bare" />
+  <EpochChip
+    :value="fenceNumber(fence)"
+    :shown="text"
+    :word="t(`drawing.epochs.${fence.kind}`, { value: text })"
+    :bare="bare"
+  />
 </template>

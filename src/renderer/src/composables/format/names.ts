@@ -5,15 +5,21 @@ const LIMITS = { shortCharactersMax: 8, characterPx: 7.6, widthPxMax: 160 } as c
 const longestOf = (names: readonly string[]): number => Math.max(0, ...names.map(({ length }) => length))
 
 /** The room that the longest of these names takes. */
-export const namesWidthPx = (names: readonly string[]): number => Math.min(LIMITS.widthPxMax, Math.ceil(longestOf(names) * LIMITS.characterPx))
+export const namesWidthPx = (names: readonly string[]): number =>
+  Math.min(LIMITS.widthPxMax, Math.ceil(longestOf(names) * LIMITS.characterPx))
 
 /** Long names without the end, and then without the beginning, that all of them share: `rb1…`, `…:7201`. */
 export function shortNames(names: readonly string[]): readonly string[] {
   const without = (all: readonly string[], end: 'last' | 'first'): readonly string[] => {
     if (all.length < 2 || longestOf(all) <= LIMITS.shortCharactersMax) return all
     const parts = all.map((name) => name.split(/(?=[.:@])/)).map((each) => (end === 'last' ? each.toReversed() : each))
-    const shared = parts[0]?.findIndex((part, at) => parts.some((each) => each[at] !== part || at === each.length - 1)) ?? 0
-    return shared <= 0 ? all : parts.map((each) => ['…', ...each.slice(shared)]).map((each) => (end === 'last' ? each.toReversed() : each).join(''))
+    const shared =
+      parts[0]?.findIndex((part, at) => parts.some((each) => each[at] !== part || at === each.length - 1)) ?? 0
+    return shared <= 0
+      ? all
+      : parts
+          .map((each) => ['…', ...each.slice(shared)])
+          .map((each) => (end === 'last' ? each.toReversed() : each).join(''))
   }
   return without(without(names, 'last'), 'first')
 }

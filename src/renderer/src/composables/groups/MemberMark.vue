@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** What a member is in one group, by shape: a hexagon leads, a disc follows, a ring does not follow, a cross says nothing. */
+/**
+ * What a member is in one group, by shape: a hexagon leads, a disc follows, a ring does not follow, a cross says
+ * nothing.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { GroupBrief } from '../../../../core/observe'
@@ -24,9 +27,26 @@ const text = computed(() => `${props.member.name}: ${t(`groups.marks.${shape.val
 </template>
 
 <style scoped>
-.mark { display: inline-block; flex: none; vertical-align: -2px; stroke-width: 1.6; stroke-linecap: round; stroke-linejoin: round; }
-.leads { fill: var(--accent); }
-.follows { fill: var(--text-2); }
-.claims, .apart { fill: none; stroke: var(--state-risk); }
-.silent { stroke: var(--state-lost); }
+.mark {
+  display: inline-block;
+  flex: none;
+  vertical-align: -2px;
+  stroke-width: 1.6;
+  stroke-linecap: round;
+  stroke-linejoin: round;
+}
+.leads {
+  fill: var(--accent);
+}
+.follows {
+  fill: var(--text-2);
+}
+.claims,
+.apart {
+  fill: none;
+  stroke: var(--state-risk);
+}
+.silent {
+  stroke: var(--state-lost);
+}
 </style>

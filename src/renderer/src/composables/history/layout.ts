@@ -1,4 +1,7 @@
-/** Lays out the smallest failing part: a lane for each client, requests in the order of their beginnings and ends. Distances tell order, not time. */
+/**
+ * Lays out the smallest failing part: a lane for each client, requests in the order of their beginnings and ends.
+ * Distances tell order, not time.
+ */
 import type { ProbeRequest } from '../../../../contract/probe'
 
 /** A client has a number or a name. */
@@ -17,33 +20,64 @@ export interface Box {
 }
 
 const middle = ({ left, right }: Box): number => (left + right) / 2
-const hasRead = (read: DrawnRequest, write: DrawnRequest): boolean => read.f === 'get' && write.f === 'put' && read.key === write.key && write.values.some((value) => read.values.includes(value))
+const hasRead = (read: DrawnRequest, write: DrawnRequest): boolean =>
+  read.f === 'get' &&
+  write.f === 'put' &&
+  read.key === write.key &&
+  write.values.some((value) => read.values.includes(value))
 
 /** From the end of a write to the beginning of a read of its value. Within a lane it arches over what lies between. */
 function arrow(write: Box, read: Box): string {
   const [leaves, enters] = [Math.sign(read.y - write.y) || -1, Math.sign(write.y - read.y) || -1]
   // Where the two overlap, it still points forward in time.
   const x0 = read.left < write.right ? write.left + 8 : write.right - 8
-  const [y0, x1, y1] = [write.y + leaves * SIZES.boxPx / 2, Math.min(read.right, Math.max(read.left, x0) + 8), read.y + enters * SIZES.boxPx / 2]
+  const [y0, x1, y1] = [
+    write.y + (leaves * SIZES.boxPx) / 2,
+    Math.min(read.right, Math.max(read.left, x0) + 8),
+    read.y + (enters * SIZES.boxPx) / 2,
+  ]
   return `M${x0},${y0} C${x0},${y0 + leaves * 34} ${x1},${y1 + enters * 34} ${x1},${y1}`
 }
 
-export function layOut(requests: readonly DrawnRequest[], labelOf: (request: DrawnRequest) => string, { lanePx, widthPxMin }: Room = SIZES) {
+export function layOut(
+  requests: readonly DrawnRequest[],
+  labelOf: (request: DrawnRequest) => string,
+  { lanePx, widthPxMin }: Room = SIZES,
+) {
   const clients = [...new Set(requests.map(({ client }) => client))]
   const yOf = (client: DrawnRequest['client']): number => (clients.indexOf(client) + 0.55) * lanePx
-  const boxes = requests.map((request): Box => ({ request, label: labelOf(request), y: yOf(request.client), left: 0, right: 0 }))
-  const events = boxes.flatMap((box) => [{ box, side: 'left', atMs: box.request.fromMs }, { box, side: 'right', atMs: box.request.untilMs }] as const)
+  const boxes = requests.map((request): Box => ({
+    request,
+    label: labelOf(request),
+    y: yOf(request.client),
+    left: 0,
+    right: 0,
+  }))
+  const events = boxes.flatMap(
+    (box) =>
+      [
+        { box, side: 'left', atMs: box.request.fromMs },
+        { box, side: 'right', atMs: box.request.untilMs },
+      ] as const,
+  )
   let x = 0
   for (const { box, side } of events.sort((one, other) => one.atMs - other.atMs)) {
     x = Math.max(x + SIZES.gapPx, side === 'right' ? box.left + (box.label.length + 4) * SIZES.characterPx : 0)
     box[side] = x
   }
   const widthPx = Math.max(widthPxMin, SIZES.marginPx + x + SIZES.gapPx)
-  const stretched = (at: number): number => SIZES.marginPx + at * (widthPx - SIZES.marginPx) / (x + SIZES.gapPx)
+  const stretched = (at: number): number => SIZES.marginPx + (at * (widthPx - SIZES.marginPx)) / (x + SIZES.gapPx)
   for (const box of boxes) [box.left, box.right] = [stretched(box.left), stretched(box.right)]
   return {
-    widthPx, heightPx: clients.length * lanePx + 6, lanes: clients.map((client) => ({ client, y: yOf(client) })), boxes: boxes.map((box) => ({ ...box, x: middle(box) })),
+    widthPx,
+    heightPx: clients.length * lanePx + 6,
+    lanes: clients.map((client) => ({ client, y: yOf(client) })),
+    boxes: boxes.map((box) => ({ ...box, x: middle(box) })),
     /** `step`: the place of the later of its two requests. */
-    arrows: boxes.flatMap((read, to) => boxes.flatMap((write, from) => (hasRead(read.request, write.request) ? [{ path: arrow(write, read), step: Math.max(from, to) }] : []))),
+    arrows: boxes.flatMap((read, to) =>
+      boxes.flatMap((write, from) =>
+        hasRead(read.request, write.request) ? [{ path: arrow(write, read), step: Math.max(from, to) }] : [],
+      ),
+    ),
   }
 }

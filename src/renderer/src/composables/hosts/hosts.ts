@@ -14,8 +14,10 @@ export const useHosts = defineStore('hosts', () => {
   useStream('hosts.questions', {}, (all) => (questions.value = all))
 
   const way = (name: string): HostWay | null => ways.value.find((each) => each.name === name) ?? null
-  const stateOf = (name: string): WayState => (questions.value.some(({ host }) => host === name) ? 'asking' : wayState(way(name)?.steps ?? []))
+  const stateOf = (name: string): WayState =>
+    questions.value.some(({ host }) => host === name) ? 'asking' : wayState(way(name)?.steps ?? [])
   /** Null: no. A question that another window has answered meanwhile needs no word. */
-  const answer = (questionId: string, text: string | null, keep = false): void => void client.call('hosts.answer', { questionId, answer: text, keep })
+  const answer = (questionId: string, text: string | null, keep = false): void =>
+    void client.call('hosts.answer', { questionId, answer: text, keep })
   return { ways, questions, way, stateOf, answer }
 })

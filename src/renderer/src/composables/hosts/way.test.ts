@@ -2,7 +2,13 @@ import { expect, it } from 'vitest'
 import type { ReachStep } from '../../../../contract/reach'
 import { wayState } from './way'
 
-const step = (name: ReachStep['step'], code: string | null = null, ok = code === null): ReachStep<string> => ({ step: name, ok, code, text: '', hint: null })
+const step = (name: ReachStep['step'], code: string | null = null, ok = code === null): ReachStep<string> => ({
+  step: name,
+  ok,
+  code,
+  text: '',
+  hint: null,
+})
 
 it.each([
   ['nothing was tried', [], 'waiting'],

@@ -17,12 +17,22 @@ const ask = (): void => void Notification.requestPermission()
 </script>
 
 <template>
-  <p v-if="system.status?.transport === 'loopback' && system.settings.notifications && permission !== 'granted'" class="permission">
+  <p
+    v-if="system.status?.transport === 'loopback' && system.settings.notifications && permission !== 'granted'"
+    class="permission"
+  >
     {{ t(`settings.browser.${permission}`) }}
     <Button v-if="permission === 'default'" size="s" @press="ask">{{ t('settings.browser.allow') }}</Button>
   </p>
 </template>
 
 <style scoped>
-.permission { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; gap: var(--space-2); color: var(--state-risk); }
+.permission {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  justify-content: space-between;
+  gap: var(--space-2);
+  color: var(--state-risk);
+}
 </style>

@@ -21,8 +21,27 @@ const words = useIncidentWords()
 </template>
 
 <style scoped>
-.incident-line { display: flex; align-items: center; gap: var(--space-2); width: 100%; padding: 6px var(--space-3); border: 0; background: none; text-align: left; white-space: nowrap; }
-.incident-line:hover { background: var(--surface-hover); }
-.incident-line:focus-visible { outline-offset: -2px; }
-.said { flex: 1; min-width: 0; overflow-wrap: anywhere; white-space: normal; }
+.incident-line {
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
+  width: 100%;
+  padding: 6px var(--space-3);
+  border: 0;
+  background: none;
+  text-align: left;
+  white-space: nowrap;
+}
+.incident-line:hover {
+  background: var(--surface-hover);
+}
+.incident-line:focus-visible {
+  outline-offset: -2px;
+}
+.said {
+  flex: 1;
+  min-width: 0;
+  overflow-wrap: anywhere;
+  white-space: normal;
+}
 </style>

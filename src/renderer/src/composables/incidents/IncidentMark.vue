@@ -10,11 +10,20 @@ const ICONS = { 'needs-you': OctagonAlert, watch: TriangleAlert, silenced: BellO
 </script>
 
 <template>
-  <span class="incident-mark" :data-standing="standing" role="img" :aria-label="t(`incidents.standing.${standing}`)"><component :is="ICONS[standing]" :size="sizePx" aria-hidden="true" /></span>
+  <span class="incident-mark" :data-standing="standing" role="img" :aria-label="t(`incidents.standing.${standing}`)"
+    ><component :is="ICONS[standing]" :size="sizePx" aria-hidden="true"
+  /></span>
 </template>
 
 <style scoped>
-.incident-mark { flex: none; color: var(--text-3); }
-[data-standing='needs-you'] { color: var(--state-lost); }
-[data-standing='watch'] { color: var(--state-risk); }
+.incident-mark {
+  flex: none;
+  color: var(--text-3);
+}
+[data-standing='needs-you'] {
+  color: var(--state-lost);
+}
+[data-standing='watch'] {
+  color: var(--state-risk);
+}
 </style>

@@ -17,8 +17,14 @@ const clusters = useClusters()
 const todayMs = computed(() => new Date(time.atMs).setHours(0, 0, 0, 0))
 const midnightIn = (days: number): number => new Date(todayMs.value).setHours(24 * days)
 const axis = computed(() => ({ fromMs: midnightIn(1 - DAYS), toMs: midnightIn(1) }))
-const days = computed(() => Array.from({ length: DAYS }, (_, at) => new Date(midnightIn(at + 1 - DAYS)).toLocaleDateString(locale.value, { weekday: 'short' })))
-const recorded = computed(() => placeOn(axis.value, Math.max(time.fromMs, clusters.byId(props.clusterId)?.createdAtMs ?? 0), time.atMs))
+const days = computed(() =>
+  Array.from({ length: DAYS }, (_, at) =>
+    new Date(midnightIn(at + 1 - DAYS)).toLocaleDateString(locale.value, { weekday: 'short' }),
+  ),
+)
+const recorded = computed(() =>
+  placeOn(axis.value, Math.max(time.fromMs, clusters.byId(props.clusterId)?.createdAtMs ?? 0), time.atMs),
+)
 </script>
 
 <template>
@@ -32,9 +38,27 @@ const recorded = computed(() => placeOn(axis.value, Math.max(time.fromMs, cluste
 </template>
 
 <style scoped>
-.week { padding: var(--space-2) var(--space-3); }
-.lane { position: relative; height: 14px; border-bottom: 1px solid var(--line-strong); }
-.recorded { position: absolute; bottom: -1px; min-width: 3px; height: 3px; background: var(--text-3); }
-.days { display: flex; }
-.days small { flex: 1; padding-left: 3px; border-left: 1px solid var(--line); }
+.week {
+  padding: var(--space-2) var(--space-3);
+}
+.lane {
+  position: relative;
+  height: 14px;
+  border-bottom: 1px solid var(--line-strong);
+}
+.recorded {
+  position: absolute;
+  bottom: -1px;
+  min-width: 3px;
+  height: 3px;
+  background: var(--text-3);
+}
+.days {
+  display: flex;
+}
+.days small {
+  flex: 1;
+  padding-left: 3px;
+  border-left: 1px solid var(--line);
+}
 </style>

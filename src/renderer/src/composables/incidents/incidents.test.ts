@@ -11,15 +11,38 @@ import { useIncidents } from './incidents'
 import { listsAt, loneAlerts, visibleAtMs } from './model'
 import { reportOf } from './report'
 
-const part = (atMs: number, kind: IncidentPart['kind'], key: string): IncidentPart => ({ atMs, kind, sentence: { key, parameters: {} } })
+const part = (atMs: number, kind: IncidentPart['kind'], key: string): IncidentPart => ({
+  atMs,
+  kind,
+  sentence: { key, parameters: {} },
+})
 const incident = (given: Partial<Incident>): Incident => ({
-  id: 'a', clusterId: 'c', sinceMs: 1_000, untilMs: null, need: 'watch', cause: 'killed', nodeIds: [], faultIds: [], alertIds: [], what: [], likelyCause: 'why', advice: 'do', isSilenced: false,
-  cost: { leaderlessMs: 0, leaderlessSinceMs: null, requests: null }, parts: [], counts: { fault: 0, member: 0, election: 0, link: 0, alert: 0, unseen: 0 }, ...given,
+  id: 'a',
+  clusterId: 'c',
+  sinceMs: 1_000,
+  untilMs: null,
+  need: 'watch',
+  cause: 'killed',
+  nodeIds: [],
+  faultIds: [],
+  alertIds: [],
+  what: [],
+  likelyCause: 'why',
+  advice: 'do',
+  isSilenced: false,
+  cost: { leaderlessMs: 0, leaderlessSinceMs: null, requests: null },
+  parts: [],
+  counts: { fault: 0, member: 0, election: 0, link: 0, alert: 0, unseen: 0 },
+  ...given,
 })
 const ids = (incidents: readonly Incident[]): string[] => incidents.map(({ id }) => id)
 
 describe('incidents at a moment', () => {
-  const night = [incident({ id: 'quiet', need: 'needs-you', isSilenced: true }), incident({ id: 'late', sinceMs: 9_000 }), incident({ id: 'worst', need: 'needs-you', untilMs: 5_000 })]
+  const night = [
+    incident({ id: 'quiet', need: 'needs-you', isSilenced: true }),
+    incident({ id: 'late', sinceMs: 9_000 }),
+    incident({ id: 'worst', need: 'needs-you', untilMs: 5_000 }),
+  ]
 
   it('are those of that moment, the worst first and the silenced last', () => {
     expect(Object.values(listsAt(night, 2_000)).map(ids)).toEqual([['worst', 'quiet'], []])
@@ -27,21 +50,42 @@ describe('incidents at a moment', () => {
   })
 
   it('open where all that failed together is seen to be down, before any of it is back', () => {
-    const parts = [part(1_000, 'fault', 'kill'), part(1_100, 'link', 'cut'), part(1_300, 'member', 'down'), part(1_800, 'member', 'down'), part(2_000, 'member', 'up'), part(9_000, 'member', 'down')]
+    const parts = [
+      part(1_000, 'fault', 'kill'),
+      part(1_100, 'link', 'cut'),
+      part(1_300, 'member', 'down'),
+      part(1_800, 'member', 'down'),
+      part(2_000, 'member', 'up'),
+      part(9_000, 'member', 'down'),
+    ]
     expect(visibleAtMs(incident({ parts }))).toBe(1_800)
     expect(visibleAtMs(incident({ untilMs: 1_200 }))).toBe(1_200)
   })
 
   it('hide no alert that fired', () => {
-    const alerts = [{ id: 'folded', firedAtMs: 1 }, { id: 'lone', firedAtMs: 1 }, { id: 'pending', firedAtMs: null }] as AlertState[]
+    const alerts = [
+      { id: 'folded', firedAtMs: 1 },
+      { id: 'lone', firedAtMs: 1 },
+      { id: 'pending', firedAtMs: null },
+    ] as AlertState[]
     expect(ids(loneAlerts(alerts, [incident({ alertIds: ['folded'] })]))).toEqual(['lone'])
   })
 })
 
 it('the report lets no member write Markdown', () => {
   const hostile = part(1_000, 'member', '- ![x](https://a.example)\n\n# <b>`\u001b\u202e')
-  const words = { t: (key: string, values: object) => Object.values(values).join(': ') || key, say: ({ key }: { key: string }) => key, span: String, clock: String, dated: String }
-  const report = reportOf(incident({ what: [hostile.sentence, hostile.sentence], parts: [hostile] }), { name: hostile.sentence.key, engine: 'e' }, words)
+  const words = {
+    t: (key: string, values: object) => Object.values(values).join(': ') || key,
+    say: ({ key }: { key: string }) => key,
+    span: String,
+    clock: String,
+    dated: String,
+  }
+  const report = reportOf(
+    incident({ what: [hostile.sentence, hostile.sentence], parts: [hostile] }),
+    { name: hostile.sentence.key, engine: 'e' },
+    words,
+  )
   expect(report.split('\\- !\\[x\\](https\\://a.example) \\# \\<b\\>\\`')).toHaveLength(5)
   expect(report).not.toContain('\u001b')
 })

@@ -36,9 +36,15 @@ export const useIncidents = defineStore('incidents', () => {
   /** Adds incidents from the history. What the stream tells meanwhile is newer, and stays. */
   async function read(clusterId: string | null, fromMs: number, toMs: number | null): Promise<Failure | null> {
     const before = new Map(byId)
-    const listed = await client.call('incidents.list', { clusterId, fromMs: Math.max(0, fromMs), toMs, limit: INCIDENTS_LISTED_MAX })
+    const listed = await client.call('incidents.list', {
+      clusterId,
+      fromMs: Math.max(0, fromMs),
+      toMs,
+      limit: INCIDENTS_LISTED_MAX,
+    })
     if (!listed.ok) return listed.error
-    for (const incident of listed.value.toReversed()) if (byId.get(incident.id) === before.get(incident.id)) keep(incident)
+    for (const incident of listed.value.toReversed())
+      if (byId.get(incident.id) === before.get(incident.id)) keep(incident)
     return null
   }
   const readWeek = (toMs: number | null) => read(null, (toMs ?? Date.now()) - INCIDENT_LIMITS.recentMs, toMs)
@@ -48,28 +54,36 @@ export const useIncidents = defineStore('incidents', () => {
     if (dropped > 0) void readWeek(null)
   })
   // An incident that was open, and that a new connection does not tell again, is no longer open.
-  watch(() => connection.state === 'connected', async (isConnected) => {
-    if (!isConnected) return
-    const wereOpen = [...byId.values()].filter(({ untilMs }) => untilMs === null)
-    await readWeek(null)
-    isRead.value = true
-    for (const incident of wereOpen) if (byId.get(incident.id) === incident) byId.delete(incident.id)
-  }, { immediate: true })
+  watch(
+    () => connection.state === 'connected',
+    async (isConnected) => {
+      if (!isConnected) return
+      const wereOpen = [...byId.values()].filter(({ untilMs }) => untilMs === null)
+      await readWeek(null)
+      isRead.value = true
+      for (const incident of wereOpen) if (byId.get(incident.id) === incident) byId.delete(incident.id)
+    },
+    { immediate: true },
+  )
   /** The end of the hour that is shown, so that scrubbing reads once an hour. Null while live. */
   const horizonMs = computed(() => (time.viewMs === null ? null : Math.ceil(time.viewMs / HOUR_MS) * HOUR_MS))
   watch(horizonMs, readWeek)
 
   const all = computed(() => {
     const known = new Set(clusters.list?.map(({ id }) => id))
-    return [...byId.values()].filter((each) => clustersOf(each).some((id) => known.has(id))).sort((one, other) => other.sinceMs - one.sinceMs || one.id.localeCompare(other.id))
+    return [...byId.values()]
+      .filter((each) => clustersOf(each).some((id) => known.has(id)))
+      .sort((one, other) => other.sinceMs - one.sinceMs || one.id.localeCompare(other.id))
   })
   const byCluster = computed(() => {
     const lists = new Map<string, Incident[]>()
-    for (const incident of all.value) for (const id of clustersOf(incident)) (lists.get(id) ?? lists.set(id, []).get(id))?.push(incident)
+    for (const incident of all.value)
+      for (const id of clustersOf(incident)) (lists.get(id) ?? lists.set(id, []).get(id))?.push(incident)
     return lists
   })
   const of = (clusterId: string): readonly Incident[] => byCluster.value.get(clusterId) ?? NONE
   /** How many incidents are open at the moment shown, and not silenced. */
-  const countOf = (clusterId: string): number => of(clusterId).filter((incident) => !incident.isSilenced && isOpenAt(incident, time.viewMs)).length
+  const countOf = (clusterId: string): number =>
+    of(clusterId).filter((incident) => !incident.isSilenced && isOpenAt(incident, time.viewMs)).length
   return { all, isRead, of, countOf, read, horizonMs }
 })

@@ -14,9 +14,16 @@ export interface ReportWords {
 
 /** Members choose their names and messages. None of that becomes markup, a link, or a line of its own. */
 export const plain = (text: string): string =>
-  text.replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]+/gu, ' ').trim().replace(/[\\`*_[\]<>|#~&$@]|:(?=\/\/)|(?<=www)\.|^[-+=]|(?<=^\d+)[.)]/gi, '\\$&')
+  text
+    .replace(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]+/gu, ' ')
+    .trim()
+    .replace(/[\\`*_[\]<>|#~&$@]|:(?=\/\/)|(?<=www)\.|^[-+=]|(?<=^\d+)[.)]/gi, '\\$&')
 
-export function reportOf(incident: Incident, cluster: { readonly name: string; readonly engine: string }, { t, say, span, clock, dated }: ReportWords): string {
+export function reportOf(
+  incident: Incident,
+  cluster: { readonly name: string; readonly engine: string },
+  { t, say, span, clock, dated }: ReportWords,
+): string {
   const { sinceMs, untilMs, what, cost, parts } = incident
   const word = (key: string, values = {}): string => t(`incidents.${key}`, values)
   const [head = '', ...rest] = what.map(say)
@@ -24,7 +31,10 @@ export function reportOf(incident: Incident, cluster: { readonly name: string; r
     ['report.cluster', `${cluster.name} (${cluster.engine})`],
     ['report.began', dated(sinceMs)],
     ['report.ended', untilMs === null ? word('report.lasts') : `${dated(untilMs)} (${span(untilMs - sinceMs)})`],
-    [cost.hasNoElections ? 'report.writeless' : cost.hasPrimary ? 'report.noPrimary' : 'report.leaderless', cost.leaderlessMs > 0 && cost.leaderlessSinceMs === null ? span(cost.leaderlessMs) : null],
+    [
+      cost.hasNoElections ? 'report.writeless' : cost.hasPrimary ? 'report.noPrimary' : 'report.leaderless',
+      cost.leaderlessMs > 0 && cost.leaderlessSinceMs === null ? span(cost.leaderlessMs) : null,
+    ],
     ['cause', say({ key: incident.likelyCause, parameters: {} })],
     ['advice', say({ key: incident.advice, parameters: {} })],
   ] as const
@@ -32,7 +42,11 @@ export function reportOf(incident: Incident, cluster: { readonly name: string; r
   const blocks = [
     `# ${clock(sinceMs)} ${plain(head)}`,
     plain(rest.join(' ')),
-    facts.flatMap(([key, text]) => (text === null ? [] : [`- ${word('report.fact', { name: `**${word(key)}**`, text: plain(text) })}`])).join('\n'),
+    facts
+      .flatMap(([key, text]) =>
+        text === null ? [] : [`- ${word('report.fact', { name: `**${word(key)}**`, text: plain(text) })}`],
+      )
+      .join('\n'),
     parts.length > 0 ? `## ${word('course')}` : '',
     parts.map(({ atMs, sentence }) => `- ${clock(atMs)} ${plain(say(sentence))}`).join('\n'),
     leftOut > 0 ? word('leftOut', { count: leftOut }) : '',

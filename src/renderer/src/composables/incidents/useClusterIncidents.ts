@@ -22,28 +22,41 @@ export function useClusterIncidents(clusterId: string) {
   const isRead = shallowRef(false)
   const unread = shallowRef<Failure | null>(null)
   // The store has one week, which all clusters share.
-  watch([() => store.horizonMs, () => connection.state], async () => {
-    if (connection.state !== 'connected') return
-    unread.value = await store.read(clusterId, 0, store.horizonMs)
-    isRead.value ||= unread.value === null
-  }, { immediate: true })
+  watch(
+    [() => store.horizonMs, () => connection.state],
+    async () => {
+      if (connection.state !== 'connected') return
+      unread.value = await store.read(clusterId, 0, store.horizonMs)
+      isRead.value ||= unread.value === null
+    },
+    { immediate: true },
+  )
 
   const earlier = useRequest((signal) => client.call('health.at', { clusterId, atMs: time.atMs }, { signal }))
   let timer: ReturnType<typeof setTimeout> | undefined
-  watch(() => time.viewMs, (viewMs) => {
-    if (viewMs === null) return void (earlier.value.value = null)
-    timer ??= setTimeout(() => {
-      timer = undefined
-      void earlier.run()
-    }, READ_EVERY_MS)
-  }, { immediate: true })
+  watch(
+    () => time.viewMs,
+    (viewMs) => {
+      if (viewMs === null) return void (earlier.value.value = null)
+      timer ??= setTimeout(() => {
+        timer = undefined
+        void earlier.run()
+      }, READ_EVERY_MS)
+    },
+    { immediate: true },
+  )
   onScopeDispose(() => clearTimeout(timer))
 
   /** Pending or firing. */
-  const alerts = computed<readonly AlertState[]>(() => ((time.isLive ? live.active : earlier.value.value) ?? []).filter((alert) => alert.clusterId === clusterId && alert.phase !== 'resolved'))
+  const alerts = computed<readonly AlertState[]>(() =>
+    ((time.isLive ? live.active : earlier.value.value) ?? []).filter(
+      (alert) => alert.clusterId === clusterId && alert.phase !== 'resolved',
+    ),
+  )
   const lists = computed(() => listsAt(store.of(clusterId), time.viewMs))
   return {
-    isRead, alerts,
+    isRead,
+    alerts,
     /** False until `alerts` have arrived. */
     hasAlerts: computed(() => (time.isLive ? live.active : earlier.value.value) !== null),
     failure: computed(() => unread.value ?? (time.isLive ? null : earlier.failure.value)),

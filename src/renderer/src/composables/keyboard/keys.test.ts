@@ -1,11 +1,17 @@
 import { describe, expect, it } from 'vitest'
 import { keysOf, takesKeys } from './keys'
 
-const press = (key: string, held: KeyboardEventInit = {}): KeyboardEvent => new KeyboardEvent('keydown', { key, ...held })
+const press = (key: string, held: KeyboardEventInit = {}): KeyboardEvent =>
+  new KeyboardEvent('keydown', { key, ...held })
 
 describe('the name of keys', () => {
   it.each([
-    ['p', { ctrlKey: true, shiftKey: true }, 'Mod+Shift+P'], ['1', { ctrlKey: true }, 'Mod+1'], [' ', {}, 'Space'], ['?', { shiftKey: true }, '?'], ['ArrowLeft', { shiftKey: true }, 'Shift+ArrowLeft'], ['l', {}, 'L'],
+    ['p', { ctrlKey: true, shiftKey: true }, 'Mod+Shift+P'],
+    ['1', { ctrlKey: true }, 'Mod+1'],
+    [' ', {}, 'Space'],
+    ['?', { shiftKey: true }, '?'],
+    ['ArrowLeft', { shiftKey: true }, 'Shift+ArrowLeft'],
+    ['l', {}, 'L'],
   ])('%j with %j is %s', (key, held, name) => expect(keysOf(press(key, held), false)).toBe(name))
   it('takes Command for Mod on a Mac', () => {
     expect(keysOf(press('k', { metaKey: true }), true)).toBe('Mod+K')
@@ -29,6 +35,7 @@ describe('what has the focus', () => {
     expect(takesKeys(link, press('Enter'))).toBe(true)
     expect(takesKeys(link, press(' '))).toBe(false)
   })
-  it('keeps the arrows on a slider', () => expect(takesKeys(made('<div role="slider"></div>'), press('ArrowLeft'))).toBe(true))
+  it('keeps the arrows on a slider', () =>
+    expect(takesKeys(made('<div role="slider"></div>'), press('ArrowLeft'))).toBe(true))
   it('keeps nothing on the page itself', () => expect(takesKeys(document.body, press(' '))).toBe(false))
 })

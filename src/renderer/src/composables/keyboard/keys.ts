@@ -22,7 +22,9 @@ interface Group {
 
 export const useKeyboard = defineStore('keyboard', () => {
   const sources = shallowReactive(new Set<Group>())
-  const groups = computed(() => [...sources].map((group) => ({ name: toValue(group.name), bindings: toValue(group.bindings) })))
+  const groups = computed(() =>
+    [...sources].map((group) => ({ name: toValue(group.name), bindings: toValue(group.bindings) })),
+  )
   return { sources, groups }
 })
 
@@ -38,23 +40,36 @@ export function isMac(): boolean {
   return /Mac|iP(hone|ad)/.test(navigator.userAgent)
 }
 
-/** The name of the keys held in an event, as in KeyBinding.keys. Shift is named only where it does not change the character. */
+/**
+ * The name of the keys held in an event, as in KeyBinding.keys. Shift is named only where it does not change the
+ * character.
+ */
 export function keysOf(event: KeyboardEvent, mac = isMac()): string {
   const mod = mac ? event.metaKey : event.ctrlKey
   const key = event.key === ' ' ? 'Space' : event.key.length === 1 ? event.key.toUpperCase() : event.key
   const letterOrNamed = event.key.length > 1 || event.key === ' ' || /^[a-z]$/i.test(event.key)
-  return [mod && 'Mod', event.altKey && 'Alt', event.shiftKey && letterOrNamed && 'Shift', key].filter(Boolean).join('+')
+  return [mod && 'Mod', event.altKey && 'Alt', event.shiftKey && letterOrNamed && 'Shift', key]
+    .filter(Boolean)
+    .join('+')
 }
 
 /** Whether the keys belong to what has the focus: typing, choosing, sliding. */
 export function takesKeys(target: EventTarget | null, event: KeyboardEvent): boolean {
   if (!(target instanceof HTMLElement)) return false
-  if (target.isContentEditable || target instanceof HTMLTextAreaElement || target instanceof HTMLSelectElement) return true
+  if (target.isContentEditable || target instanceof HTMLTextAreaElement || target instanceof HTMLSelectElement)
+    return true
   if (target instanceof HTMLInputElement) return !['checkbox', 'radio', 'button'].includes(target.type)
   if (event.key === 'Enter' && target.closest('a') !== null) return true
-  if (event.key === ' ' || event.key === 'Enter') return target.closest('button, summary, [role="switch"], [role="checkbox"], [role="radio"], [role="menuitem"]') !== null
+  if (event.key === ' ' || event.key === 'Enter')
+    return (
+      target.closest('button, summary, [role="switch"], [role="checkbox"], [role="radio"], [role="menuitem"]') !== null
+    )
   if (event.key.startsWith('Arrow') || event.key === 'Home' || event.key === 'End') {
-    return target.closest('[role="slider"], [role="tablist"], [role="menu"], [role="radiogroup"], [role="listbox"], [role="spinbutton"], [role="tree"], [role="grid"]') !== null
+    return (
+      target.closest(
+        '[role="slider"], [role="tablist"], [role="menu"], [role="radiogroup"], [role="listbox"], [role="spinbutton"], [role="tree"], [role="grid"]',
+      ) !== null
+    )
   }
   return false
 }

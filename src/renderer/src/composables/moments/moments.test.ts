@@ -51,7 +51,10 @@ it('figures wait for the clock, and longer in a hidden page, but a killed member
 it('the time bar fetches a stretch for a page, a moment for a row, and nothing out of sight before it rests', async () => {
   const { client, moments, time, pass } = await open()
   const { calls } = vi.spyOn(client, 'call').mock
-  const fetched = (): string[] => calls.splice(0).flatMap(([, input]) => ('changesMax' in input ? [`${input.clusterId} ${input.toMs - input.fromMs}`] : []))
+  const fetched = (): string[] =>
+    calls
+      .splice(0)
+      .flatMap(([, input]) => ('changesMax' in input ? [`${input.clusterId} ${input.toMs - input.fromMs}`] : []))
   moments.sights.add({ clusterId: 'local', as: 'page' }).add({ clusterId: 'orders', as: 'row' })
   time.step(-600_000)
   await pass(200)
@@ -65,6 +68,7 @@ it('the time bar fetches a stretch for a page, a moment for a row, and nothing o
 it('the recordings of all clusters share one bound, and the oldest leave', () => {
   const shelf = new Shelf()
   const changes = Array.from<NodeObservation>({ length: OBSERVATIONS_KEPT_MAX / 4 - 1 })
-  for (const [fromMs, clusterId] of ['a', 'b', 'b', 'c', 'c', 'c'].entries()) shelf.add(clusterId, { fromMs, untilMs: fromMs, changes, checkpoints: [] })
+  for (const [fromMs, clusterId] of ['a', 'b', 'b', 'c', 'c', 'c'].entries())
+    shelf.add(clusterId, { fromMs, untilMs: fromMs, changes, checkpoints: [] })
   expect(['a', 'b', 'c'].map((id) => shelf.of(id).map(({ fromMs }) => fromMs))).toEqual([[0], [2], [4, 5]])
 })

@@ -47,7 +47,13 @@ export function createRecording(
     }
     moment = applyChange(moment, change)
   })
-  return { fromMs, untilMs, changes, checkpoints, lacksGroups: [...base.observations, ...changes].some(({ hasMoreGroups }) => hasMoreGroups) }
+  return {
+    fromMs,
+    untilMs,
+    changes,
+    checkpoints,
+    lacksGroups: [...base.observations, ...changes].some(({ hasMoreGroups }) => hasMoreGroups),
+  }
 }
 
 /** The recording that knows most of this moment. */

@@ -5,7 +5,8 @@ import type { Recording } from './recording'
 export const OBSERVATIONS_KEPT_MAX = 15_000
 const RECORDINGS_PER_CLUSTER_MAX = 24
 
-const weightOf = ({ changes, checkpoints }: Recording): number => 1 + changes.length + (checkpoints[0]?.moment.observations.length ?? 0)
+const weightOf = ({ changes, checkpoints }: Recording): number =>
+  1 + changes.length + (checkpoints[0]?.moment.observations.length ?? 0)
 
 export class Shelf {
   /** Oldest first. */
@@ -30,7 +31,10 @@ export class Shelf {
   }
 
   private remove(clusterId: string, recording: Recording): void {
-    this.byCluster.set(clusterId, this.of(clusterId).filter((each) => each !== recording))
+    this.byCluster.set(
+      clusterId,
+      this.of(clusterId).filter((each) => each !== recording),
+    )
     this.owners.delete(recording)
     this.observations -= weightOf(recording)
   }

@@ -1,6 +1,9 @@
 import { onScopeDispose } from 'vue'
 
-/** Returns a function that has `work` run before the next frame, once however often it is called. A hidden page has no frames: there it runs at once. */
+/**
+ * Returns a function that has `work` run before the next frame, once however often it is called. A hidden page has no
+ * frames: there it runs at once.
+ */
 export function useFrame(work: () => void): () => void {
   let frame: number | null = null
   onScopeDispose(() => frame !== null && cancelAnimationFrame(frame))

@@ -1,4 +1,7 @@
-/** Each cluster as the console sees it now. News is shown with the next frame; figures wait for the next tick of the clock. */
+/**
+ * Each cluster as the console sees it now. News is shown with the next frame; figures wait for the next tick of the
+ * clock.
+ */
 import { onScopeDispose, shallowReactive, watch } from 'vue'
 import type { ClusterView } from '../../../../contract/clusters'
 import { applyPatch } from '../../../../core/base'
@@ -13,9 +16,21 @@ const LATE_MS = 6_000
 
 /** Whether more than figures changed. A patch leaves the parts that it does not change identical. */
 const isNews = (before: ClusterDerivation, after: ClusterDerivation): boolean =>
-  differ([before], [after], ['state', 'need', 'margin', 'totals']) || differ(before.issues, after.issues, ['key']) || differ(before.topology.links, after.topology.links, ['state'])
-  || before.shards?.table !== after.shards?.table
-  || differ(before.topology.nodes, after.topology.nodes, ['id', 'role', 'fence', 'reachability', 'stale', 'voter', 'half', 'place', 'domain'])
+  differ([before], [after], ['state', 'need', 'margin', 'totals']) ||
+  differ(before.issues, after.issues, ['key']) ||
+  differ(before.topology.links, after.topology.links, ['state']) ||
+  before.shards?.table !== after.shards?.table ||
+  differ(before.topology.nodes, after.topology.nodes, [
+    'id',
+    'role',
+    'fence',
+    'reachability',
+    'stale',
+    'voter',
+    'half',
+    'place',
+    'domain',
+  ])
 
 export function useLiveViews(): ReadonlyMap<string, ClusterView> {
   const client = useConsole()
@@ -33,18 +48,20 @@ export function useLiveViews(): ReadonlyMap<string, ClusterView> {
   watch(nowMs, () => show(() => true), { flush: 'sync' })
 
   // Only changes come. Where one was missed, all views are asked for again.
-  const open = (): (() => void) => client.open('clusters.views', {}, ({ clusterId, patch, isPartial }, missed) => {
-    if (missed > 0) return reopen()
-    const view = applyPatch(partial.get(clusterId) ?? heard.get(clusterId), patch) as ClusterView
-    if (isPartial) return void partial.set(clusterId, view)
-    partial.delete(clusterId)
-    heard.set(clusterId, view)
-    if (Date.now() - Math.max(openedAtMs, view.moment.atMs) > LATE_MS) reopen()
-    const before = shown.get(clusterId)?.derivation
-    if (before && nowMs.value - before.atMs <= view.thresholds.staleAfterMs && !isNews(before, view.derivation)) return
-    news.add(clusterId)
-    showNews()
-  })
+  const open = (): (() => void) =>
+    client.open('clusters.views', {}, ({ clusterId, patch, isPartial }, missed) => {
+      if (missed > 0) return reopen()
+      const view = applyPatch(partial.get(clusterId) ?? heard.get(clusterId), patch) as ClusterView
+      if (isPartial) return void partial.set(clusterId, view)
+      partial.delete(clusterId)
+      heard.set(clusterId, view)
+      if (Date.now() - Math.max(openedAtMs, view.moment.atMs) > LATE_MS) reopen()
+      const before = shown.get(clusterId)?.derivation
+      if (before && nowMs.value - before.atMs <= view.thresholds.staleAfterMs && !isNews(before, view.derivation))
+        return
+      news.add(clusterId)
+      showNews()
+    })
   let [close, openedAtMs] = [open(), Date.now()]
   function reopen(): void {
     close()

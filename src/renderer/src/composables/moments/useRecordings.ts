@@ -10,7 +10,9 @@ import { useFrame } from './useFrame'
 
 const LIMITS = {
   /** A stretch is shorter where its members would say more than `stretchObservations` in it. */
-  stretchMs: 120_000, stretchObservations: 1_200, changesMax: 5_000,
+  stretchMs: 120_000,
+  stretchObservations: 1_200,
+  changesMax: 5_000,
   /** While the past is played, a row gets what it shows in this time. */
   playedMs: 10_000,
   fetchesAtOnceMax: 16,
@@ -20,7 +22,10 @@ const LIMITS = {
   restMs: 400,
 } as const
 
-/** A cluster on screen. A page gets the stretch around the moment, which tells durations and trends; a row gets the moment. */
+/**
+ * A cluster on screen. A page gets the stretch around the moment, which tells durations and trends; a row gets the
+ * moment.
+ */
 export interface Sight {
   readonly clusterId: string
   readonly as: 'page' | 'row'
@@ -62,12 +67,16 @@ export function useRecordings(membersOf: (clusterId: string) => number) {
   const fruitless = new Set<string>()
   /** Who has waited longest goes first, so that every row follows a drag. */
   const askedAtMs = new Map<string, number>()
-  const stretchMsOf = (clusterId: string): number => Math.min(LIMITS.stretchMs, 1_000 * Math.ceil(LIMITS.stretchObservations / membersOf(clusterId)))
-  const rowMsOf = (clusterId: string): number => (time.playing ? Math.min(stretchMsOf(clusterId) / 6, LIMITS.playedMs * time.speed) : 0)
+  const stretchMsOf = (clusterId: string): number =>
+    Math.min(LIMITS.stretchMs, 1_000 * Math.ceil(LIMITS.stretchObservations / membersOf(clusterId)))
+  const rowMsOf = (clusterId: string): number =>
+    time.playing ? Math.min(stretchMsOf(clusterId) / 6, LIMITS.playedMs * time.speed) : 0
 
   async function fetchAt(clusterId: string, atMs: number, into: Shelf): Promise<void> {
     const isOfStretch = pages.value.has(clusterId)
-    const { fromMs, earlier, ...wanted } = isOfStretch ? missingOf(into.of(clusterId), atMs, stretchMsOf(clusterId)) : { fromMs: time.atMs, toMs: atMs + rowMsOf(clusterId), earlier: undefined }
+    const { fromMs, earlier, ...wanted } = isOfStretch
+      ? missingOf(into.of(clusterId), atMs, stretchMsOf(clusterId))
+      : { fromMs: time.atMs, toMs: atMs + rowMsOf(clusterId), earlier: undefined }
     const toMs = Math.min(Math.ceil(wanted.toMs), Date.now())
     fetching.add(clusterId)
     askedAtMs.set(clusterId, performance.now())
@@ -77,7 +86,10 @@ export function useRecordings(membersOf: (clusterId: string) => number) {
     if (untilMs < atMs && (untilMs <= fromMs || untilMs === toMs || !isOfStretch)) fruitless.add(clusterId)
     if (result.ok) {
       failures.delete(clusterId)
-      into.add(clusterId, { ...createRecording(result.value.base, result.value.changes, fromMs, untilMs, earlier), isOfStretch })
+      into.add(clusterId, {
+        ...createRecording(result.value.base, result.value.changes, fromMs, untilMs, earlier),
+        isOfStretch,
+      })
     } else failures.set(clusterId, result.error)
     if (isOfStretch || fetching.size <= LIMITS.fetchesAtOnceMax / 2) fetchMissing()
     gatheredSinceMs ??= performance.now()
@@ -86,8 +98,14 @@ export function useRecordings(membersOf: (clusterId: string) => number) {
 
   function fetchMissing(): void {
     if (time.isLive) return
-    const rows = [...sights].map(({ clusterId }) => clusterId).sort((one, other) => (askedAtMs.get(one) ?? 0) - (askedAtMs.get(other) ?? 0))
-    for (const clusterId of new Set([...pages.value, ...rows, ...(rests.value ? (clusters.list ?? []).map(({ id }) => id) : [])])) {
+    const rows = [...sights]
+      .map(({ clusterId }) => clusterId)
+      .sort((one, other) => (askedAtMs.get(one) ?? 0) - (askedAtMs.get(other) ?? 0))
+    for (const clusterId of new Set([
+      ...pages.value,
+      ...rows,
+      ...(rests.value ? (clusters.list ?? []).map(({ id }) => id) : []),
+    ])) {
       if (fetching.size >= LIMITS.fetchesAtOnceMax) return
       if (fetching.has(clusterId) || fruitless.has(clusterId)) continue
       // What comes next while playing is fetched before it is needed.

@@ -22,13 +22,19 @@ export interface Ranked extends Rank {
 }
 
 /** Where a cluster is listed and counted. */
-export const sectionOf = ({ need, isSilenced, isStopped }: Ranked): Section => (isStopped && need === 'well' ? 'stopped' : isSilenced ? 'silenced' : need)
+export const sectionOf = ({ need, isSilenced, isStopped }: Ranked): Section =>
+  isStopped && need === 'well' ? 'stopped' : isSilenced ? 'silenced' : need
 
 export function steady(known: SteadyRank | undefined, now: Rank, nowMs: number): SteadyRank {
   const differsSinceMs = known?.differsSinceMs ?? nowMs
-  const holds = known !== undefined && !now.isStopped && (known.need !== now.need || known.hasNoQuorum !== now.hasNoQuorum) && Math.abs(nowMs - differsSinceMs) < STEADY_AFTER_MS
+  const holds =
+    known !== undefined &&
+    !now.isStopped &&
+    (known.need !== now.need || known.hasNoQuorum !== now.hasNoQuorum) &&
+    Math.abs(nowMs - differsSinceMs) < STEADY_AFTER_MS
   return holds ? { ...known, differsSinceMs } : { ...now, differsSinceMs: null }
 }
 
 export const worstFirst = (one: Ranked, other: Ranked): number =>
-  SECTIONS.indexOf(sectionOf(one)) - SECTIONS.indexOf(sectionOf(other)) || Number(other.hasNoQuorum) - Number(one.hasNoQuorum)
+  SECTIONS.indexOf(sectionOf(one)) - SECTIONS.indexOf(sectionOf(other)) ||
+  Number(other.hasNoQuorum) - Number(one.hasNoQuorum)

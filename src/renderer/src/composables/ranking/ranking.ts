@@ -17,30 +17,59 @@ import { sectionOf, steady, worstFirst, type Rank, type Ranked, type SteadyRank 
 export type Status = Pick<ClusterDerivation, 'state' | 'need' | 'sentence' | 'writes' | 'isReadOnly'>
 /** A cluster of which nothing has arrived by then is one to watch. */
 const LOADING_MS_MAX = 10_000
-const rankOf = (status: Status | null): Rank => ({ need: status?.need ?? 'watch', hasNoQuorum: status !== null && hasOutage(status), isStopped: status?.state === 'stopped' })
+const rankOf = (status: Status | null): Rank => ({
+  need: status?.need ?? 'watch',
+  hasNoQuorum: status !== null && hasOutage(status),
+  isStopped: status?.state === 'stopped',
+})
 
 /** All clusters at the moment of the time bar: worst first, then in the user's order. */
 export const useRanking = defineStore('ranking', () => {
-  const [clusters, moments, time, alerts, silences, incidents] = [useClusters(), useMoments(), useTime(), useAlerts(), useSilences(), useIncidents()]
-  const firing = computed(() => Map.groupBy((time.isLive ? (alerts.active ?? []) : []).filter(({ phase }) => phase === 'firing'), ({ clusterId }) => clusterId))
-  const open = computed(() => new Map((clusters.list ?? []).flatMap(({ id }) => {
-    const own = incidents.of(id).filter((each) => isOpenAt(each, time.viewMs))
-    return own.length === 0 ? [] : [[id, own] as const]
-  })))
+  const [clusters, moments, time, alerts, silences, incidents] = [
+    useClusters(),
+    useMoments(),
+    useTime(),
+    useAlerts(),
+    useSilences(),
+    useIncidents(),
+  ]
+  const firing = computed(() =>
+    Map.groupBy(
+      (time.isLive ? (alerts.active ?? []) : []).filter(({ phase }) => phase === 'firing'),
+      ({ clusterId }) => clusterId,
+    ),
+  )
+  const open = computed(
+    () =>
+      new Map(
+        (clusters.list ?? []).flatMap(({ id }) => {
+          const own = incidents.of(id).filter((each) => isOpenAt(each, time.viewMs))
+          return own.length === 0 ? [] : [[id, own] as const]
+        }),
+      ),
+  )
 
-  /** What the members say, and what only their hosts know. A cluster with an open incident is not well. Null until something is known. */
+  /**
+   * What the members say, and what only their hosts know. A cluster with an open incident is not well. Null until
+   * something is known.
+   */
   function statusOf(clusterId: string): Status | null {
     const found = moments.derivationOf(clusterId).value
     const ofHost = firing.value.get(clusterId)?.find(({ code }) => code.startsWith('host-'))
     if (found?.need !== 'well' || found.state !== 'quorate') return found
     if (ofHost === undefined) return open.value.has(clusterId) ? { ...found, need: 'watch' } : found
-    return { ...found, need: 'watch', sentence: { ...found.sentence, rest: (found.sentence.rest ?? []).toSpliced(1, 0, ofHost.sentence) } }
+    return {
+      ...found,
+      need: 'watch',
+      sentence: { ...found.sentence, rest: (found.sentence.rest ?? []).toSpliced(1, 0, ofHost.sentence) },
+    }
   }
   function isSilenced(clusterId: string): boolean {
     const inForce = silences.of(clusterId).filter((each) => isInForce(each, time.atMs))
     if (quietUntilMs(inForce, { clusterId, nodeId: null, peerId: null, code: null }) !== null) return true
-    const quiet = firing.value.get(clusterId)?.map(({ silencedUntilMs }) => silencedUntilMs !== null)
-      ?? (open.value.get(clusterId) ?? []).map((each) => each.isSilenced)
+    const quiet =
+      firing.value.get(clusterId)?.map(({ silencedUntilMs }) => silencedUntilMs !== null) ??
+      (open.value.get(clusterId) ?? []).map((each) => each.isSilenced)
     return quiet.length > 0 && quiet.every(Boolean)
   }
 
@@ -49,30 +78,53 @@ export const useRanking = defineStore('ranking', () => {
     const status = statusOf(clusterId)
     if (moments.statusOf(clusterId).value !== 'loading') return rankOf(status)
     const needs = (open.value.get(clusterId) ?? []).map(({ need }) => need)
-    if (needs.length === 0 && status !== null && ['stopped', 'unknown', 'behind'].includes(status.state)) return rankOf(status)
-    return { need: needs.includes('needs-you') ? 'needs-you' : (needs[0] ?? 'well'), hasNoQuorum: false, isStopped: false }
+    if (needs.length === 0 && status !== null && ['stopped', 'unknown', 'behind'].includes(status.state))
+      return rankOf(status)
+    return {
+      need: needs.includes('needs-you') ? 'needs-you' : (needs[0] ?? 'well'),
+      hasNoQuorum: false,
+      isStopped: false,
+    }
   }
 
   const ranks = shallowRef<ReadonlyMap<string, SteadyRank>>(new Map())
   const listedAtMs = new Map<string, number>()
   // Once a second, not at each word of each member.
-  watch([() => time.isLive, () => time.nowMs, () => clusters.list], ([isLive]) => {
-    const next = new Map((clusters.list ?? []).flatMap(({ id }) => {
-      const status = isLive ? statusOf(id) : null
-      if (!listedAtMs.has(id)) listedAtMs.set(id, time.nowMs)
-      const isAwaited = status === null && (!isLive || time.nowMs - (listedAtMs.get(id) ?? 0) < LOADING_MS_MAX)
-      return isAwaited ? [] : [[id, steady(ranks.value.get(id), rankOf(status), time.nowMs)] as const]
-    }))
-    if (diff([...ranks.value], [...next]) !== undefined) ranks.value = next
-  }, { immediate: true })
+  watch(
+    [() => time.isLive, () => time.nowMs, () => clusters.list],
+    ([isLive]) => {
+      const next = new Map(
+        (clusters.list ?? []).flatMap(({ id }) => {
+          const status = isLive ? statusOf(id) : null
+          if (!listedAtMs.has(id)) listedAtMs.set(id, time.nowMs)
+          const isAwaited = status === null && (!isLive || time.nowMs - (listedAtMs.get(id) ?? 0) < LOADING_MS_MAX)
+          return isAwaited ? [] : [[id, steady(ranks.value.get(id), rankOf(status), time.nowMs)] as const]
+        }),
+      )
+      if (diff([...ranks.value], [...next]) !== undefined) ranks.value = next
+    },
+    { immediate: true },
+  )
 
-  const ranked = useSteady(() => (clusters.list ?? []).map((cluster): Ranked => {
-    const rank = time.isLive ? (ranks.value.get(cluster.id) ?? rankOf(statusOf(cluster.id))) : pastRank(cluster.id)
-    return { ...rank, cluster, isSilenced: rank.need !== 'well' && isSilenced(cluster.id) }
-  }).sort(worstFirst))
+  const ranked = useSteady(() =>
+    (clusters.list ?? [])
+      .map((cluster): Ranked => {
+        const rank = time.isLive ? (ranks.value.get(cluster.id) ?? rankOf(statusOf(cluster.id))) : pastRank(cluster.id)
+        return { ...rank, cluster, isSilenced: rank.need !== 'well' && isSilenced(cluster.id) }
+      })
+      .sort(worstFirst),
+  )
   const byId = computed(() => new Map(ranked.value.map((each) => [each.cluster.id, each])))
   /** Nothing has arrived of the cluster yet, so it has no need. */
-  const isLoading = (clusterId: string): boolean => time.isLive && !ranks.value.has(clusterId) && statusOf(clusterId) === null
-  const countOf = (need: Need): number => ranked.value.filter((each) => sectionOf(each) === need && !isLoading(each.cluster.id)).length
-  return { ranked, of: (clusterId: string): Ranked | undefined => byId.value.get(clusterId), statusOf, isLoading, countOf }
+  const isLoading = (clusterId: string): boolean =>
+    time.isLive && !ranks.value.has(clusterId) && statusOf(clusterId) === null
+  const countOf = (need: Need): number =>
+    ranked.value.filter((each) => sectionOf(each) === need && !isLoading(each.cluster.id)).length
+  return {
+    ranked,
+    of: (clusterId: string): Ranked | undefined => byId.value.get(clusterId),
+    statusOf,
+    isLoading,
+    countOf,
+  }
 })

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** The options of a local cluster as fields of a form, made of their descriptions. Options that are held cannot be chosen now, and say why. */
+/**
+ * The options of a local cluster as fields of a form, made of their descriptions. Options that are held cannot be
+ * chosen now, and say why.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { optionsOffered } from '../../../../contract/shards'
@@ -10,41 +13,103 @@ import PreferenceList from './PreferenceList.vue'
 
 /** An option that is left out has its default. */
 const chosen = defineModel<ProtocolOptions>({ required: true })
-const props = defineProps<{ protocol: ProtocolName; isSharded: boolean; /** The members with data. */ members: readonly string[]; held?: Partial<Readonly<Record<OptionName, string>>>; disabled?: boolean }>()
+const props = defineProps<{
+  protocol: ProtocolName
+  isSharded: boolean
+  /** The members with data. */ members: readonly string[]
+  held?: Partial<Readonly<Record<OptionName, string>>>
+  disabled?: boolean
+}>()
 const { t } = useI18n({ useScope: 'global' })
-const fields = computed(() => optionsOffered(props.protocol, props.isSharded).map((name) => {
-  const option = optionOf(props.protocol, name)
-  const value: OptionValue = chosen.value[name] ?? option.default
-  // Each way of a choice has a hint of its own.
-  const hint = props.held?.[name] ?? t(`options.hints.${option.kind === 'choice' ? String(value) : name}`)
-  return { name, option, value, label: t(`options.names.${name}`), hint, isHeld: props.disabled || props.held?.[name] !== undefined }
-}))
-const counts = computed(() => [{ value: 0, text: t('options.majority') }, ...props.members.map((_, at) => ({ value: at + 1, text: String(at + 1) }))])
-const areSetsApart = computed(() => fields.value.some(({ option }) => countsMembers(option)) && !levelsOf(props.protocol, chosen.value, props.members.length).includes('strong'))
+const fields = computed(() =>
+  optionsOffered(props.protocol, props.isSharded).map((name) => {
+    const option = optionOf(props.protocol, name)
+    const value: OptionValue = chosen.value[name] ?? option.default
+    // Each way of a choice has a hint of its own.
+    const hint = props.held?.[name] ?? t(`options.hints.${option.kind === 'choice' ? String(value) : name}`)
+    return {
+      name,
+      option,
+      value,
+      label: t(`options.names.${name}`),
+      hint,
+      isHeld: props.disabled || props.held?.[name] !== undefined,
+    }
+  }),
+)
+const counts = computed(() => [
+  { value: 0, text: t('options.majority') },
+  ...props.members.map((_, at) => ({ value: at + 1, text: String(at + 1) })),
+])
+const areSetsApart = computed(
+  () =>
+    fields.value.some(({ option }) => countsMembers(option)) &&
+    !levelsOf(props.protocol, chosen.value, props.members.length).includes('strong'),
+)
 /** Bytes are typed in KiB. */
 const scaleOf = (unit: string): number => (unit === 'bytes' ? 1024 : 1)
-const change = (name: OptionName, value: OptionValue | null): void => { if (value !== null) chosen.value = { ...chosen.value, [name]: value } }
+const change = (name: OptionName, value: OptionValue | null): void => {
+  if (value !== null) chosen.value = { ...chosen.value, [name]: value }
+}
 </script>
 
 <template>
   <div class="fields">
-    <Field v-for="{ name, option, value, label, hint, isHeld } of fields" :key="name" :label="label" :hint="hint" :inline="option.kind === 'switch'">
+    <Field
+      v-for="{ name, option, value, label, hint, isHeld } of fields"
+      :key="name"
+      :label="label"
+      :hint="hint"
+      :inline="option.kind === 'switch'"
+    >
       <Segmented
-        v-if="option.kind === 'choice'" :model-value="String(value)" :label="label" :options="option.choices.map((way) => ({ value: way, text: t(`options.ways.${way}`) }))" :disabled="isHeld"
+        v-if="option.kind === 'choice'"
+        :model-value="String(value)"
+        :label="label"
+        :options="option.choices.map((way) => ({ value: way, text: t(`options.ways.${way}`) }))"
+        :disabled="isHeld"
         @update:model-value="change(name, $event)"
       />
-      <Switch v-else-if="option.kind === 'switch'" :model-value="value === true" :disabled="isHeld" @update:model-value="change(name, $event)" />
-      <Segmented v-else-if="countsMembers(option)" :model-value="Number(value)" :label="label" :options="counts" :disabled="isHeld" @update:model-value="change(name, $event)" />
-      <NumberInput
-        v-else-if="option.kind === 'number'" :model-value="Number(value) / scaleOf(option.unit)" :min="option.min / scaleOf(option.unit)" :max="option.max / scaleOf(option.unit)"
-        :step="option.min / scaleOf(option.unit)" :unit="t(`options.units.${option.unit}`)" :disabled="isHeld" @update:model-value="change(name, $event && $event * scaleOf(option.unit))"
+      <Switch
+        v-else-if="option.kind === 'switch'"
+        :model-value="value === true"
+        :disabled="isHeld"
+        @update:model-value="change(name, $event)"
       />
-      <PreferenceList v-else :model-value="Array.isArray(value) ? value : []" :members="members" :max="option.max" :disabled="isHeld" @update:model-value="change(name, $event)" />
+      <Segmented
+        v-else-if="countsMembers(option)"
+        :model-value="Number(value)"
+        :label="label"
+        :options="counts"
+        :disabled="isHeld"
+        @update:model-value="change(name, $event)"
+      />
+      <NumberInput
+        v-else-if="option.kind === 'number'"
+        :model-value="Number(value) / scaleOf(option.unit)"
+        :min="option.min / scaleOf(option.unit)"
+        :max="option.max / scaleOf(option.unit)"
+        :step="option.min / scaleOf(option.unit)"
+        :unit="t(`options.units.${option.unit}`)"
+        :disabled="isHeld"
+        @update:model-value="change(name, $event && $event * scaleOf(option.unit))"
+      />
+      <PreferenceList
+        v-else
+        :model-value="Array.isArray(value) ? value : []"
+        :members="members"
+        :max="option.max"
+        :disabled="isHeld"
+        @update:model-value="change(name, $event)"
+      />
     </Field>
     <Notice v-if="areSetsApart" severity="warning">{{ t('options.setsApart', { n: members.length }) }}</Notice>
   </div>
 </template>
 
 <style scoped>
-.fields { display: grid; gap: var(--space-3); }
+.fields {
+  display: grid;
+  gap: var(--space-3);
+}
 </style>

@@ -1,5 +1,8 @@
 <script setup lang="ts" generic="Value">
-/** Asks before a cluster is changed: what would happen, how many failures it tolerates before and after, and why it would be refused. */
+/**
+ * Asks before a cluster is changed: what would happen, how many failures it tolerates before and after, and why it
+ * would be refused.
+ */
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Failure, Result } from '../../../../core/base'
@@ -9,10 +12,21 @@ import { lineOf } from '../failure/words'
 import { useToasts } from '../toasts/toasts'
 
 const props = defineProps<{
-  title: string; text: string; confirm: string; typeName?: string | undefined
+  title: string
+  text: string
+  confirm: string
+  typeName?: string | undefined
   /** There is nothing to confirm yet. */
-  held?: boolean; /** How many more voters may fail, and when that is so. */ tolerates?: readonly { readonly canLose: number; readonly when: string }[]; warnings?: readonly string[]; refused?: Failure | null
-  run: () => Promise<Result<Value>>; /** Titles of how it ended. */ failed: string; done: (value: Value) => string
+  held?: boolean
+  /** How many more voters may fail, and when that is so. */ tolerates?: readonly {
+    readonly canLose: number
+    readonly when: string
+  }[]
+  warnings?: readonly string[]
+  refused?: Failure | null
+  run: () => Promise<Result<Value>>
+  /** Titles of how it ended. */ failed: string
+  done: (value: Value) => string
 }>()
 const emit = defineEmits<{ close: [] }>()
 const { t } = useI18n({ useScope: 'global' })
@@ -33,24 +47,71 @@ async function confirmed(): Promise<void> {
 
 <template>
   <ConfirmDialog
-    :open="true" :title="title" :description="text" :confirm="confirm" :type-name="typeName" :held="held === true || Boolean(refused)" :busy="busy" :error="error"
-    @update:open="(open) => { if (!open) emit('close') }" @confirm="confirmed"
+    :open="true"
+    :title="title"
+    :description="text"
+    :confirm="confirm"
+    :type-name="typeName"
+    :held="held === true || Boolean(refused)"
+    :busy="busy"
+    :error="error"
+    @update:open="
+      (open) => {
+        if (!open) emit('close')
+      }
+    "
+    @confirm="confirmed"
   >
     <slot :busy="busy" />
     <FailureNotice v-if="refused" :words="tellFailure(refused)" />
     <table v-else-if="tolerates?.length" class="standing">
-      <caption class="visually-hidden">{{ t('lab.members.tolerates') }}</caption>
-      <thead><tr><td /><th v-for="{ when } of tolerates" :key="when" scope="col">{{ when }}</th></tr></thead>
-      <tbody><tr><th scope="row">{{ t('lab.members.tolerates') }}</th><td v-for="({ canLose, when }, i) of tolerates" :key="when" class="figure" :class="{ worse: i > 0 && canLose < (tolerates[0]?.canLose ?? 0) }">{{ canLose < 0 ? t('lab.members.stopped') : canLose }}</td></tr></tbody>
+      <caption class="visually-hidden">
+        {{ t('lab.members.tolerates') }}
+      </caption>
+      <thead>
+        <tr>
+          <td />
+          <th v-for="{ when } of tolerates" :key="when" scope="col">{{ when }}</th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr>
+          <th scope="row">{{ t('lab.members.tolerates') }}</th>
+          <td
+            v-for="({ canLose, when }, i) of tolerates"
+            :key="when"
+            class="figure"
+            :class="{ worse: i > 0 && canLose < (tolerates[0]?.canLose ?? 0) }"
+          >
+            {{ canLose < 0 ? t('lab.members.stopped') : canLose }}
+          </td>
+        </tr>
+      </tbody>
     </table>
     <Notice v-for="warning of warnings" :key="warning" severity="warning">{{ warning }}</Notice>
   </ConfirmDialog>
 </template>
 
 <style scoped>
-.standing { width: 100%; font-variant-numeric: tabular-nums; }
-th, td { padding: 3px var(--space-3) 3px 0; text-align: left; }
-thead th { color: var(--text-3); font-size: var(--text-s); font-weight: var(--weight-medium); }
-.figure { font-size: var(--figure-m); }
-.worse { color: var(--state-lost); font-weight: var(--weight-strong); }
+.standing {
+  width: 100%;
+  font-variant-numeric: tabular-nums;
+}
+th,
+td {
+  padding: 3px var(--space-3) 3px 0;
+  text-align: left;
+}
+thead th {
+  color: var(--text-3);
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+}
+.figure {
+  font-size: var(--figure-m);
+}
+.worse {
+  color: var(--state-lost);
+  font-weight: var(--weight-strong);
+}
 </style>

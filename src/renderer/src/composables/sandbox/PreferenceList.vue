@@ -1,10 +1,16 @@
 <script setup lang="ts">
-/** Who is to lead rather than others: members are pressed in the order of preference, and pressed again to be left out. */
+/**
+ * Who is to lead rather than others: members are pressed in the order of preference, and pressed again to be left out.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 
 const chosen = defineModel<readonly string[]>({ required: true })
-const props = defineProps<{ members: readonly string[]; /** How many can be chosen. */ max: number; disabled?: boolean }>()
+const props = defineProps<{
+  members: readonly string[]
+  /** How many can be chosen. */ max: number
+  disabled?: boolean
+}>()
 const { t } = useI18n({ useScope: 'global' })
 
 /** Those that were named before they are members can be seen and left out too. */
@@ -15,13 +21,20 @@ const isFull = computed(() => chosen.value.length >= props.max)
 function press(name: string): void {
   chosen.value = placeOf(name) > 0 ? chosen.value.filter((each) => each !== name) : [...chosen.value, name]
 }
-const labelOf = (name: string): string => (placeOf(name) > 0 ? t('options.preferred', { name, place: placeOf(name) }) : name)
+const labelOf = (name: string): string =>
+  placeOf(name) > 0 ? t('options.preferred', { name, place: placeOf(name) }) : name
 </script>
 
 <template>
   <div class="preference" role="group" :aria-label="t('options.names.prefer')">
     <button
-      v-for="name of names" :key="name" type="button" class="member" :aria-pressed="placeOf(name) > 0" :aria-label="labelOf(name)" :disabled="disabled || (isFull && placeOf(name) === 0)"
+      v-for="name of names"
+      :key="name"
+      type="button"
+      class="member"
+      :aria-pressed="placeOf(name) > 0"
+      :aria-label="labelOf(name)"
+      :disabled="disabled || (isFull && placeOf(name) === 0)"
       @click="press(name)"
     >
       <span v-if="placeOf(name) > 0" class="place" aria-hidden="true">{{ placeOf(name) }}</span>
@@ -31,10 +44,47 @@ const labelOf = (name: string): string => (placeOf(name) > 0 ? t('options.prefer
 </template>
 
 <style scoped>
-.preference { display: flex; flex-wrap: wrap; gap: var(--space-1); }
-.member { display: inline-flex; align-items: center; gap: 6px; min-width: 44px; height: var(--control-m); padding: 0 10px; justify-content: center; border: 1px solid var(--line-control); border-radius: var(--radius-m); background: transparent; color: var(--text-2); font-variant-numeric: tabular-nums; }
-.member:hover:not(:disabled) { background: var(--surface-hover); color: var(--text-1); }
-.member[aria-pressed='true'] { background: var(--surface-2); color: var(--text-1); border-color: var(--accent); font-weight: var(--weight-medium); }
-.member:disabled { opacity: 0.5; }
-.place { display: grid; place-items: center; min-width: 16px; height: 16px; border-radius: var(--radius-round); background: var(--accent); color: var(--on-accent); font-size: 11px; line-height: 1; }
+.preference {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-1);
+}
+.member {
+  display: inline-flex;
+  align-items: center;
+  gap: 6px;
+  min-width: 44px;
+  height: var(--control-m);
+  padding: 0 10px;
+  justify-content: center;
+  border: 1px solid var(--line-control);
+  border-radius: var(--radius-m);
+  background: transparent;
+  color: var(--text-2);
+  font-variant-numeric: tabular-nums;
+}
+.member:hover:not(:disabled) {
+  background: var(--surface-hover);
+  color: var(--text-1);
+}
+.member[aria-pressed='true'] {
+  background: var(--surface-2);
+  color: var(--text-1);
+  border-color: var(--accent);
+  font-weight: var(--weight-medium);
+}
+.member:disabled {
+  opacity: 0.5;
+}
+.place {
+  display: grid;
+  place-items: center;
+  min-width: 16px;
+  height: 16px;
+  border-radius: var(--radius-round);
+  background: var(--accent);
+  color: var(--on-accent);
+  font-size: 11px;
+  line-height: 1;
+}
 </style>

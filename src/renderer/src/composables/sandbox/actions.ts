@@ -2,7 +2,14 @@
 import type { FaultInForce, NodeProcessState } from '../../../../contract/sandbox'
 
 export type NodeAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'resume'
-const ACTIONS: readonly string[] = ['kill', 'stop', 'start', 'restart', 'pause', 'resume'] satisfies readonly NodeAction[]
+const ACTIONS: readonly string[] = [
+  'kill',
+  'stop',
+  'start',
+  'restart',
+  'pause',
+  'resume',
+] satisfies readonly NodeAction[]
 export const isNodeAction = (text: string): text is NodeAction => ACTIONS.includes(text)
 /** Ends a process: shown as dangerous. */
 export const isHarsh = (action: NodeAction): boolean => action === 'kill' || action === 'stop'
@@ -11,13 +18,17 @@ export const isHarsh = (action: NodeAction): boolean => action === 'kill' || act
 export function actionsFor(state: NodeProcessState): readonly NodeAction[] {
   switch (state) {
     case 'unknown':
-    case 'running': return ['pause', 'restart', 'stop', 'kill']
-    case 'paused': return ['resume', 'kill']
-    case 'starting': return ['stop', 'kill']
+    case 'running':
+      return ['pause', 'restart', 'stop', 'kill']
+    case 'paused':
+      return ['resume', 'kill']
+    case 'starting':
+      return ['stop', 'kill']
     case 'stopped':
     case 'killed':
     case 'failed':
-    case 'damaged': return ['start']
+    case 'damaged':
+      return ['start']
   }
 }
 

@@ -20,24 +20,36 @@ type Member = Pick<TopologyNode, 'id' | 'name' | 'voter' | 'role' | 'reachabilit
 
 const answers = (member: Member): boolean => member.reachability === 'ok'
 
-export const supports = (protocol: ProtocolName | null, operation: Operation): boolean => protocol !== null && supported(protocol, operation).ok
+export const supports = (protocol: ProtocolName | null, operation: Operation): boolean =>
+  protocol !== null && supported(protocol, operation).ok
 export const canChangeMembers = (protocol: ProtocolName | null): boolean => supports(protocol, 'change-members')
 
 /** There is somebody who can hand the lead on. Without one the group has to elect first. */
-export const isLed = (members: readonly Member[]): boolean => members.some((member) => member.role === 'leader' && answers(member))
+export const isLed = (members: readonly Member[]): boolean =>
+  members.some((member) => member.role === 'leader' && answers(member))
 
 /** What can be asked about one member, the gentle first. A sharded cluster chooses its voters itself. */
-export function memberActionsFor(member: Member, members: readonly Member[], protocol: ProtocolName | null, isSharded = false): readonly MemberAction[] {
+export function memberActionsFor(
+  member: Member,
+  members: readonly Member[],
+  protocol: ProtocolName | null,
+  isSharded = false,
+): readonly MemberAction[] {
   // Where the members are fixed, a damaged one comes back under its own name.
   if (!canChangeMembers(protocol)) return protocol !== null && member.reachability === 'damaged' ? ['refill'] : []
-  const canLead = isLed(members) && member.voter && member.role !== 'leader' && member.role !== 'witness' && answers(member)
+  const canLead =
+    isLed(members) && member.voter && member.role !== 'leader' && member.role !== 'witness' && answers(member)
   const lead: readonly MemberAction[] = canLead ? ['lead'] : []
-  const promote: readonly MemberAction[] = member.voter || isSharded || !PROTOCOLS[protocol ?? 'raft'].members.includes('learner') ? [] : ['promote']
+  const promote: readonly MemberAction[] =
+    member.voter || isSharded || !PROTOCOLS[protocol ?? 'raft'].members.includes('learner') ? [] : ['promote']
   const anew = member.reachability === 'damaged' ? 'refill' : 'replace'
   return [...lead, ...promote, anew, ...(members.length > 1 ? (['remove'] as const) : [])]
 }
 
-export const askingOf = (action: MemberAction, nodeId: string): Asking => ({ kind: action === 'lead' ? 'transfer' : action, nodeId })
+export const askingOf = (action: MemberAction, nodeId: string): Asking => ({
+  kind: action === 'lead' ? 'transfer' : action,
+  nodeId,
+})
 
 export interface Standing {
   readonly voters: number
@@ -64,31 +76,52 @@ export function consequenceOf(asking: Asking, members: readonly Member[]): Conse
   const voters = members.filter((member) => member.voter)
   const named = 'nodeId' in asking ? asking.nodeId : null
   const staying = voters.filter((member) => member.id !== named)
-  const silent = (list: readonly Member[]): readonly string[] => list.filter((member) => !answers(member)).map(({ name }) => name)
+  const silent = (list: readonly Member[]): readonly string[] =>
+    list.filter((member) => !answers(member)).map(({ name }) => name)
   switch (asking.kind) {
-    case 'add': return asking.member === 'learner' ? null : { now: standingOf(voters), after: standingOf(voters, 1), silent: silent(voters) }
+    case 'add':
+      return asking.member === 'learner'
+        ? null
+        : { now: standingOf(voters), after: standingOf(voters, 1), silent: silent(voters) }
     case 'promote': {
       const promoted = members.filter((member) => member.voter || member.id === named)
       return { now: standingOf(voters), after: standingOf(promoted), silent: silent(promoted) }
     }
-    case 'remove': return staying.length === voters.length ? null : { now: standingOf(voters), after: standingOf(staying), silent: silent(staying) }
+    case 'remove':
+      return staying.length === voters.length
+        ? null
+        : { now: standingOf(voters), after: standingOf(staying), silent: silent(staying) }
     // The new one answers: it has caught up before it takes the place.
     case 'refill':
-    case 'replace': return staying.length === voters.length ? null : { now: standingOf(voters), after: standingOf(staying, 1), silent: silent(staying) }
-    case 'recover': return { now: standingOf(voters), after: standingOf(voters.filter(answers)), silent: silent(voters) }
-    case 'transfer': return null
+    case 'replace':
+      return staying.length === voters.length
+        ? null
+        : { now: standingOf(voters), after: standingOf(staying, 1), silent: silent(staying) }
+    case 'recover':
+      return { now: standingOf(voters), after: standingOf(voters.filter(answers)), silent: silent(voters) }
+    case 'transfer':
+      return null
   }
 }
 
 /** The same with a configuration group: all members vote there, and one with data has to be left. */
-export function consequenceWithWitnesses(asking: Asking, members: readonly Member[], witnesses: readonly string[]): Consequence | null {
+export function consequenceWithWitnesses(
+  asking: Asking,
+  members: readonly Member[],
+  witnesses: readonly string[],
+): Consequence | null {
   const voters = members.map((member) => ({ ...member, voter: true }))
   const votes = consequenceOf(asking, voters)
   if (votes === null) return null
   const withData = voters.filter(({ id }) => !witnesses.includes(id))
   const now = withData.filter(answers).length
-  const after = (asking.kind === 'add' && asking.member === 'witness' ? null : consequenceOf(asking, withData))?.after.answering ?? now
-  const limited = (standing: Standing, copies: number): Standing => ({ ...standing, canLose: Math.min(standing.canLose, copies - 1) })
+  const after =
+    (asking.kind === 'add' && asking.member === 'witness' ? null : consequenceOf(asking, withData))?.after.answering ??
+    now
+  const limited = (standing: Standing, copies: number): Standing => ({
+    ...standing,
+    canLose: Math.min(standing.canLose, copies - 1),
+  })
   return { ...votes, now: limited(votes.now, now), after: limited(votes.after, after) }
 }
 

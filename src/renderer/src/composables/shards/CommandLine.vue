@@ -1,10 +1,18 @@
 <script setup lang="ts">
-/** The command that does the same as a page, ready to copy. `words` follow `quorate`, and are quoted where a shell needs it. */
+/**
+ * The command that does the same as a page, ready to copy. `words` follow `quorate`, and are quoted where a shell needs
+ * it.
+ */
 import { computed } from 'vue'
 import { CopyButton } from '../../ui'
 
 const props = defineProps<{ words: readonly string[] }>()
-const text = computed(() => ['quorate', ...props.words.map((word) => (/^[\w,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`))].join(' '))
+const text = computed(() =>
+  [
+    'quorate',
+    ...props.words.map((word) => (/^[\w,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`)),
+  ].join(' '),
+)
 </script>
 
 <template>
@@ -12,6 +20,21 @@ const text = computed(() => ['quorate', ...props.words.map((word) => (/^[\w,./-]
 </template>
 
 <style scoped>
-.command { display: flex; align-items: center; justify-content: space-between; gap: var(--space-2); min-width: 0; padding: 1px 2px 1px var(--space-2); border: 1px solid var(--line); border-radius: var(--radius-m); background: var(--surface-1); }
-code { min-width: 0; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+.command {
+  display: flex;
+  align-items: center;
+  justify-content: space-between;
+  gap: var(--space-2);
+  min-width: 0;
+  padding: 1px 2px 1px var(--space-2);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
+  background: var(--surface-1);
+}
+code {
+  min-width: 0;
+  overflow: hidden;
+  text-overflow: ellipsis;
+  white-space: nowrap;
+}
 </style>

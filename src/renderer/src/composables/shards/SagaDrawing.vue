@@ -8,7 +8,10 @@ import { waitInWords } from '../../../../core/observe'
 import { useSentence } from '../sentence/useSentence'
 
 /** `names` replace "Step 1" and so on. */
-const props = defineProps<{ saga: Pick<SagaBrief, 'state' | 'steps' | 'failure' | 'waitsFor'>; names?: readonly string[] }>()
+const props = defineProps<{
+  saga: Pick<SagaBrief, 'state' | 'steps' | 'failure' | 'waitsFor'>
+  names?: readonly string[]
+}>()
 const { t } = useI18n({ useScope: 'global' })
 const say = useSentence()
 const turnsAt = computed(() => props.saga.steps.findIndex(({ state }) => state === 'failed'))
@@ -27,15 +30,33 @@ function wordsOf(step: SagaStepBrief): string {
 
 <template>
   <ol class="saga">
-    <li v-for="(step, at) of saga.steps" :key="at" :class="[step.state, { stuck: isActive(step) && saga.waitsFor !== null, back: at < turnsAt, beyond: turnsAt >= 0 && at > turnsAt }]">
+    <li
+      v-for="(step, at) of saga.steps"
+      :key="at"
+      :class="[
+        step.state,
+        { stuck: isActive(step) && saga.waitsFor !== null, back: at < turnsAt, beyond: turnsAt >= 0 && at > turnsAt },
+      ]"
+    >
       <div class="rails" aria-hidden="true">
         <i v-if="at === turnsAt" class="turn" />
         <template v-else><i class="rail down" /><i v-if="at < turnsAt" class="rail up" /></template>
-        <span class="mark forth"><X v-if="step.state === 'failed'" :size="12" :stroke-width="3" /><Check v-else-if="step.state !== 'waiting' && step.state !== 'doing'" :size="12" :stroke-width="3" /></span>
-        <span v-if="at < turnsAt" class="mark return"><Undo2 v-if="step.state === 'undone'" :size="11" :stroke-width="3" /></span>
+        <span class="mark forth"
+          ><X v-if="step.state === 'failed'" :size="12" :stroke-width="3" /><Check
+            v-else-if="step.state !== 'waiting' && step.state !== 'doing'"
+            :size="12"
+            :stroke-width="3"
+        /></span>
+        <span v-if="at < turnsAt" class="mark return"
+          ><Undo2 v-if="step.state === 'undone'" :size="11" :stroke-width="3"
+        /></span>
       </div>
       <div class="words">
-        <p><b>{{ names?.[at] ?? t('transactions.saga.step', { n: at + 1 }) }}</b> <small>{{ t('transactions.saga.inGroup', { group: step.group }) }}</small></p>
+        <p>
+          <b>{{ names?.[at] ?? t('transactions.saga.step', { n: at + 1 }) }}</b> <small>{{
+            t('transactions.saga.inGroup', { group: step.group })
+          }}</small>
+        </p>
         <p class="mono keys">{{ step.keys.join(', ') }}</p>
         <p class="how">{{ wordsOf(step) }}</p>
       </div>
@@ -45,29 +66,112 @@ function wordsOf(step: SagaStepBrief): string {
 </template>
 
 <style scoped>
-li { display: grid; grid-template-columns: 72px minmax(0, 1fr) minmax(0, 30%); column-gap: var(--space-2); align-items: center; padding: 0 var(--space-3); }
-li + li { border-top: 1px solid var(--line); }
-.rails { position: relative; align-self: stretch; }
-.rail { position: absolute; inset: -1px auto 0 14px; border-left: 2px solid var(--text-3); }
-.waiting .down { border-left: 2px dotted var(--line-strong); }
-li:last-child .down { bottom: 50%; }
-.beyond .down { display: none; }
-.up { left: 46px; border-left: 2px dotted var(--line-strong); }
-.undone .up { border-left: 2px solid var(--text-3); }
-.turn { position: absolute; inset: -1px auto 50% 14px; width: 34px; border: 2px solid var(--text-3); border-top: 0; border-radius: 0 0 17px 17px; }
-.mark { position: absolute; top: calc(50% - 9px); left: 6px; display: grid; place-items: center; width: 18px; height: 18px; border-radius: 50%; background: var(--text-3); color: var(--surface-2); }
-.return { left: 38px; }
-.waiting .forth, .done .return { border: 1.5px solid var(--line-control); background: var(--surface-2); }
-.doing .forth, .undoing .return { border: 2px dashed var(--tone); background: var(--surface-2); }
-.failed .forth, .beyond .forth { left: 22px; }
-.failed .forth { border-radius: var(--radius-s); background: var(--tone); }
-.undone .return { background: var(--tone); }
-.doing, .undoing { --tone: var(--accent); }
-.undone { --tone: var(--state-ok); }
-.failed, .stuck { --tone: var(--state-lost); }
-.words { padding: var(--space-2) 0; overflow-wrap: anywhere; }
-b { font-weight: var(--weight-strong); }
-.keys { color: var(--text-2); }
-.how { color: var(--tone, var(--text-2)); font-size: var(--text-s); font-weight: var(--weight-medium); }
-.seen { text-align: right; }
+li {
+  display: grid;
+  grid-template-columns: 72px minmax(0, 1fr) minmax(0, 30%);
+  column-gap: var(--space-2);
+  align-items: center;
+  padding: 0 var(--space-3);
+}
+li + li {
+  border-top: 1px solid var(--line);
+}
+.rails {
+  position: relative;
+  align-self: stretch;
+}
+.rail {
+  position: absolute;
+  inset: -1px auto 0 14px;
+  border-left: 2px solid var(--text-3);
+}
+.waiting .down {
+  border-left: 2px dotted var(--line-strong);
+}
+li:last-child .down {
+  bottom: 50%;
+}
+.beyond .down {
+  display: none;
+}
+.up {
+  left: 46px;
+  border-left: 2px dotted var(--line-strong);
+}
+.undone .up {
+  border-left: 2px solid var(--text-3);
+}
+.turn {
+  position: absolute;
+  inset: -1px auto 50% 14px;
+  width: 34px;
+  border: 2px solid var(--text-3);
+  border-top: 0;
+  border-radius: 0 0 17px 17px;
+}
+.mark {
+  position: absolute;
+  top: calc(50% - 9px);
+  left: 6px;
+  display: grid;
+  place-items: center;
+  width: 18px;
+  height: 18px;
+  border-radius: 50%;
+  background: var(--text-3);
+  color: var(--surface-2);
+}
+.return {
+  left: 38px;
+}
+.waiting .forth,
+.done .return {
+  border: 1.5px solid var(--line-control);
+  background: var(--surface-2);
+}
+.doing .forth,
+.undoing .return {
+  border: 2px dashed var(--tone);
+  background: var(--surface-2);
+}
+.failed .forth,
+.beyond .forth {
+  left: 22px;
+}
+.failed .forth {
+  border-radius: var(--radius-s);
+  background: var(--tone);
+}
+.undone .return {
+  background: var(--tone);
+}
+.doing,
+.undoing {
+  --tone: var(--accent);
+}
+.undone {
+  --tone: var(--state-ok);
+}
+.failed,
+.stuck {
+  --tone: var(--state-lost);
+}
+.words {
+  padding: var(--space-2) 0;
+  overflow-wrap: anywhere;
+}
+b {
+  font-weight: var(--weight-strong);
+}
+.keys {
+  color: var(--text-2);
+}
+.how {
+  color: var(--tone, var(--text-2));
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+}
+.seen {
+  text-align: right;
+}
 </style>

@@ -1,5 +1,7 @@
 <script setup lang="ts">
-/** One strip for the groups that have lost their majority: who is missing, and a button that brings those members back. */
+/**
+ * One strip for the groups that have lost their majority: who is missing, and a button that brings those members back.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Play } from 'lucide-vue-next'
@@ -13,29 +15,50 @@ const { t } = useI18n({ useScope: 'global' })
 const lost = computed(() => props.shards.groups.filter(({ state }) => state === 'lost'))
 const missing = computed(() => {
   const groups = [...lost.value, ...(props.shards.configuration.state === 'lost' ? [props.shards.configuration] : [])]
-  return [...new Set(groups.flatMap(({ members }) => members.filter(({ role }) => typeof role !== 'string').map(({ nodeId }) => nodeId)))].sort()
+  return [
+    ...new Set(
+      groups.flatMap(({ members }) =>
+        members.filter(({ role }) => typeof role !== 'string').map(({ nodeId }) => nodeId),
+      ),
+    ),
+  ].sort()
 })
-const damaged = computed(() => missing.value.filter((nodeId) => props.sandbox.processes.value.get(nodeId) === 'damaged'))
-const cures = computed(() => missing.value.flatMap((nodeId) => {
-  const state = props.sandbox.processes.value.get(nodeId)
-  return (state === undefined || state === 'damaged' ? [] : actionsFor(state)).filter((action) => action === 'start' || action === 'resume').map((action) => ({ nodeId, action }))
-}))
-const title = computed(() => (lost.value.length === 0 ? t('shards.stopped.configuration') : t('shards.stopped.title', { groups: lost.value.map(({ id }) => id).join(', ') }, lost.value.length)))
+const damaged = computed(() =>
+  missing.value.filter((nodeId) => props.sandbox.processes.value.get(nodeId) === 'damaged'),
+)
+const cures = computed(() =>
+  missing.value.flatMap((nodeId) => {
+    const state = props.sandbox.processes.value.get(nodeId)
+    return (state === undefined || state === 'damaged' ? [] : actionsFor(state))
+      .filter((action) => action === 'start' || action === 'resume')
+      .map((action) => ({ nodeId, action }))
+  }),
+)
+const title = computed(() =>
+  lost.value.length === 0
+    ? t('shards.stopped.configuration')
+    : t('shards.stopped.title', { groups: lost.value.map(({ id }) => id).join(', ') }, lost.value.length),
+)
 const cure = (): void => cures.value.forEach(({ nodeId, action }) => void props.sandbox.node(nodeId, action))
 </script>
 
 <template>
   <Notice v-if="missing.length > 0" class="strip" severity="critical" :title="title">
     {{ t('shards.stopped.text', { names: missing.join(', ') }, missing.length) }}
-    <template v-if="damaged.length > 0">{{ t('shards.stopped.damaged', { names: damaged.join(', ') }, damaged.length) }}</template>
+    <template v-if="damaged.length > 0">{{
+      t('shards.stopped.damaged', { names: damaged.join(', ') }, damaged.length)
+    }}</template>
     <template v-if="cures.length > 0 && sandbox.canAct.value" #actions>
       <Button size="s" variant="primary" :busy="missing.some((nodeId) => sandbox.busy.value.has(nodeId))" @press="cure">
-        <template #icon><Play :size="12" aria-hidden="true" /></template>{{ t('shards.stopped.start', { names: cures.map(({ nodeId }) => nodeId).join(', ') }) }}
+        <template #icon><Play :size="12" aria-hidden="true" /></template
+        >{{ t('shards.stopped.start', { names: cures.map(({ nodeId }) => nodeId).join(', ') }) }}
       </Button>
     </template>
   </Notice>
 </template>
 
 <style scoped>
-.strip { align-items: center; }
+.strip {
+  align-items: center;
+}
 </style>

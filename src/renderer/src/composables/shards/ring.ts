@@ -4,7 +4,8 @@ import { hasStopped, isMoveOver, type ShardGroup, type ShardMove } from '../../.
 import { SLOTS, slotsIn } from '../../../../core/shards'
 
 export type RingGroup = Pick<ShardGroup, 'id' | 'slots' | 'state'>
-export type RingMove = Pick<ShardMove, 'slots' | 'from' | 'to' | 'state'> & Partial<Pick<ShardMove, 'copiedBytes' | 'totalBytes'>>
+export type RingMove = Pick<ShardMove, 'slots' | 'from' | 'to' | 'state'> &
+  Partial<Pick<ShardMove, 'copiedBytes' | 'totalBytes'>>
 
 export const RING = { half: 300, outer: 256, depthMax: 108, pitchMax: 24, lanesMax: 8 } as const
 /** The ring is open at the top, where the lanes have their names. In radians, on each side. */
@@ -19,19 +20,26 @@ export interface Lane {
 
 export interface Arc {
   readonly group: number
-  /** owns · stopped and unknown: owns, and takes or may take no writes · leaves and comes: will move · moves: moves now · awaited: its place at the target. */
+  /**
+   * owns · stopped and unknown: owns, and takes or may take no writes · leaves and comes: will move · moves: moves now
+   * · awaited: its place at the target.
+   */
   readonly kind: 'owns' | 'stopped' | 'unknown' | 'leaves' | 'comes' | 'moves' | 'awaited'
   readonly path: string
 }
 
 const angleOf = (slot: number): number => OPENING + (slot / SLOTS) * 2 * (Math.PI - OPENING)
 
-export const pointAt = (slot: number, radius: number): { x: number; y: number } =>
-  ({ x: Math.round(100 * radius * Math.sin(angleOf(slot))) / 100, y: Math.round(-100 * radius * Math.cos(angleOf(slot))) / 100 })
+export const pointAt = (slot: number, radius: number): { x: number; y: number } => ({
+  x: Math.round(100 * radius * Math.sin(angleOf(slot))) / 100,
+  y: Math.round(-100 * radius * Math.cos(angleOf(slot))) / 100,
+})
 
 /** Returns null in the opening. */
 export function slotAt(x: number, y: number): number | null {
-  const slot = Math.floor((((Math.atan2(x, -y) + 2 * Math.PI) % (2 * Math.PI)) - OPENING) / (2 * (Math.PI - OPENING)) * SLOTS)
+  const slot = Math.floor(
+    ((((Math.atan2(x, -y) + 2 * Math.PI) % (2 * Math.PI)) - OPENING) / (2 * (Math.PI - OPENING))) * SLOTS,
+  )
   return slot >= 0 && slot < SLOTS ? slot : null
 }
 
@@ -49,7 +57,8 @@ export function lanesOf(groups: readonly RingGroup[], chosen: number | null): La
   return ids.map((group, at) => ({ group, outer: RING.outer - at * pitch, inner: RING.outer - (at + 0.84) * pitch }))
 }
 
-export const laneOf = (lanes: readonly Lane[], group: number): Lane | undefined => lanes.find((lane) => lane.group === group || lane.group === null)
+export const laneOf = (lanes: readonly Lane[], group: number): Lane | undefined =>
+  lanes.find((lane) => lane.group === group || lane.group === null)
 
 function runsOf(slots: readonly number[]): [first: number, end: number][] {
   const runs: [number, number][] = []
@@ -64,20 +73,46 @@ function runsOf(slots: readonly number[]): [first: number, end: number][] {
 /** How much of a move is copied, from 0 to 1. */
 export function shareOf({ state, copiedBytes = 0, totalBytes = 0 }: RingMove): number {
   const total = knownOr(totalBytes, 0)
-  return state === 'done' || state === 'ending' ? 1 : state === 'moving' && total > 0 ? Math.min(1, knownOr(copiedBytes, 0) / total) : 0
+  return state === 'done' || state === 'ending'
+    ? 1
+    : state === 'moving' && total > 0
+      ? Math.min(1, knownOr(copiedBytes, 0) / total)
+      : 0
 }
 
 /** Later arcs are drawn over earlier ones. */
 export function arcsOf(lanes: readonly Lane[], groups: readonly RingGroup[], moves: readonly RingMove[]): Arc[] {
   const arc = (group: number, kind: Arc['kind'], slots: readonly number[]): Arc[] => {
     const lane = laneOf(lanes, group)
-    return lane === undefined || slots.length === 0 ? [] : [{ group, kind, path: runsOf(slots).map(([first, end]) => pathOf(lane, first, end)).join('') }]
+    return lane === undefined || slots.length === 0
+      ? []
+      : [
+          {
+            group,
+            kind,
+            path: runsOf(slots)
+              .map(([first, end]) => pathOf(lane, first, end))
+              .join(''),
+          },
+        ]
   }
-  const owned = groups.flatMap((group) => arc(group.id, hasStopped(group) ? 'stopped' : group.state === 'going' ? 'owns' : 'unknown', slotsIn(group.slots)))
-  return [...owned, ...moves.filter((move) => !isMoveOver(move) && move.state !== 'taking-back').flatMap((move) => {
-    const slots = slotsIn(move.slots)
-    const isStuck = groups.some((group) => group.id === move.from && hasStopped(group))
-    if (move.state === 'waiting' || isStuck) return [...(isStuck ? [] : arc(move.from, 'leaves', slots)), ...arc(move.to, 'comes', slots)]
-    return [...(move.state === 'moving' ? arc(move.from, 'moves', slots) : []), ...arc(move.to, 'awaited', slots), ...arc(move.to, 'moves', slots.slice(0, Math.round(shareOf(move) * slots.length)))]
-  })]
+  const owned = groups.flatMap((group) =>
+    arc(group.id, hasStopped(group) ? 'stopped' : group.state === 'going' ? 'owns' : 'unknown', slotsIn(group.slots)),
+  )
+  return [
+    ...owned,
+    ...moves
+      .filter((move) => !isMoveOver(move) && move.state !== 'taking-back')
+      .flatMap((move) => {
+        const slots = slotsIn(move.slots)
+        const isStuck = groups.some((group) => group.id === move.from && hasStopped(group))
+        if (move.state === 'waiting' || isStuck)
+          return [...(isStuck ? [] : arc(move.from, 'leaves', slots)), ...arc(move.to, 'comes', slots)]
+        return [
+          ...(move.state === 'moving' ? arc(move.from, 'moves', slots) : []),
+          ...arc(move.to, 'awaited', slots),
+          ...arc(move.to, 'moves', slots.slice(0, Math.round(shareOf(move) * slots.length))),
+        ]
+      }),
+  ]
 }

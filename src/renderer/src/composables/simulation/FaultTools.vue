@@ -7,23 +7,61 @@ import { Field, Select } from '../../ui'
 import ForkForm from './ForkForm.vue'
 import { faultOf, NEEDS_NODE, TOOLS, type Tool } from './faults'
 
-const props = defineProps<{ ids: readonly string[]; nowMs: number; disabled: boolean; selected: string | null; hint?: string }>()
+const props = defineProps<{
+  ids: readonly string[]
+  nowMs: number
+  disabled: boolean
+  selected: string | null
+  hint?: string
+}>()
 const emit = defineEmits<{ inject: [fault: FaultEvent] }>()
 const { t } = useI18n()
 const tool = ref<Tool>('crash')
 const node = ref('n1')
 const lastsSeconds = ref(5)
 const needsNode = computed(() => NEEDS_NODE.has(tool.value))
-watch(() => props.selected, (selected) => { if (selected !== null) node.value = selected })
-watch(() => props.ids, (ids) => { if (!ids.includes(node.value)) node.value = ids[0] ?? 'n1' })
+watch(
+  () => props.selected,
+  (selected) => {
+    if (selected !== null) node.value = selected
+  },
+)
+watch(
+  () => props.ids,
+  (ids) => {
+    if (!ids.includes(node.value)) node.value = ids[0] ?? 'n1'
+  },
+)
 function inject(): void {
-  emit('inject', faultOf(tool.value, node.value, props.ids.filter((id) => id !== node.value), Math.ceil(props.nowMs), lastsSeconds.value * 1000))
+  emit(
+    'inject',
+    faultOf(
+      tool.value,
+      node.value,
+      props.ids.filter((id) => id !== node.value),
+      Math.ceil(props.nowMs),
+      lastsSeconds.value * 1000,
+    ),
+  )
 }
 </script>
 
 <template>
-  <ForkForm v-model="lastsSeconds" :seconds-max="tool === 'transfer-leadership' ? null : 120" :disabled="disabled" :hint="disabled ? t('simulator.fork.over') : hint ?? t('simulator.fork.hint')" @inject="inject">
-    <Field :label="t('simulator.fork.fault')"><Select v-model="tool" :options="TOOLS.map((value) => ({ value, text: t(`simulator.tools.${value}`) }))" :disabled="disabled" /></Field>
-    <Field v-if="needsNode" :label="t('simulator.fork.node')"><Select v-model="node" :options="ids.map((value) => ({ value, text: value }))" :disabled="disabled" /></Field>
+  <ForkForm
+    v-model="lastsSeconds"
+    :seconds-max="tool === 'transfer-leadership' ? null : 120"
+    :disabled="disabled"
+    :hint="disabled ? t('simulator.fork.over') : (hint ?? t('simulator.fork.hint'))"
+    @inject="inject"
+  >
+    <Field :label="t('simulator.fork.fault')"
+      ><Select
+        v-model="tool"
+        :options="TOOLS.map((value) => ({ value, text: t(`simulator.tools.${value}`) }))"
+        :disabled="disabled"
+    /></Field>
+    <Field v-if="needsNode" :label="t('simulator.fork.node')"
+      ><Select v-model="node" :options="ids.map((value) => ({ value, text: value }))" :disabled="disabled"
+    /></Field>
   </ForkForm>
 </template>

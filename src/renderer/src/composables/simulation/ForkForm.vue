@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** The form that adds a fault to a run. The slot holds the fields that say which fault; if `secondsMax` is null, the fault has no duration. */
+/**
+ * The form that adds a fault to a run. The slot holds the fields that say which fault; if `secondsMax` is null, the
+ * fault has no duration.
+ */
 import { useI18n } from 'vue-i18n'
 import { GitFork } from 'lucide-vue-next'
 import { Button, Field, NumberInput } from '../../ui'
@@ -13,14 +16,29 @@ const { t } = useI18n()
 <template>
   <div class="tools">
     <slot />
-    <Field v-if="secondsMax !== null" class="lasts" :label="t('simulator.fork.lasts')"><NumberInput v-model="seconds" :min="0.1" :max="secondsMax" :step="1" unit="s" :disabled="disabled" /></Field>
-    <Button :disabled="disabled" @press="emit('inject')"><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ t('simulator.fork.inject') }}</Button>
+    <Field v-if="secondsMax !== null" class="lasts" :label="t('simulator.fork.lasts')"
+      ><NumberInput v-model="seconds" :min="0.1" :max="secondsMax" :step="1" unit="s" :disabled="disabled"
+    /></Field>
+    <Button :disabled="disabled" @press="emit('inject')"
+      ><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ t('simulator.fork.inject') }}</Button
+    >
   </div>
   <p class="hint">{{ hint }}</p>
 </template>
 
 <style scoped>
-.tools { display: flex; flex-wrap: wrap; gap: var(--space-2) var(--space-4); align-items: end; }
-.lasts { width: 120px; }
-.hint { margin-top: var(--space-2); font-size: var(--text-s); color: var(--text-3); }
+.tools {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-2) var(--space-4);
+  align-items: end;
+}
+.lasts {
+  width: 120px;
+}
+.hint {
+  margin-top: var(--space-2);
+  font-size: var(--text-s);
+  color: var(--text-3);
+}
 </style>

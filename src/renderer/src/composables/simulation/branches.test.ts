@@ -3,7 +3,11 @@ import { Branches, FIRST_BRANCH } from './branches'
 import { FIRST_CHOICES, planOf } from './choices'
 import { faultOf } from './faults'
 
-const begin = (): Branches => new Branches([{ name: FIRST_BRANCH, plan: planOf({ ...FIRST_CHOICES, profile: 'calm', groups: [] }), isShown: true }], 0)
+const begin = (): Branches =>
+  new Branches(
+    [{ name: FIRST_BRANCH, plan: planOf({ ...FIRST_CHOICES, profile: 'calm', groups: [] }), isShown: true }],
+    0,
+  )
 const crash = faultOf('crash', 'n2', [], 0, 2_000)
 
 it('keeps the run that a fork came from, and runs it along without the fault', () => {
@@ -11,7 +15,10 @@ it('keeps the run that a fork came from, and runs it along without the fault', (
   branches.session.goTo(300)
   branches.fork(crash)
   while (!branches.advance(1_000));
-  expect(branches.outlines().map(({ seenToMs, isShown }) => [seenToMs, isShown])).toEqual([[1_000, false], [1_000, true]])
+  expect(branches.outlines().map(({ seenToMs, isShown }) => [seenToMs, isShown])).toEqual([
+    [1_000, false],
+    [1_000, true],
+  ])
   const isUp = () => branches.session.frame().nodes.find(({ id }) => id === 'n2')?.isUp
   expect(isUp()).toBe(false)
   branches.show(1)

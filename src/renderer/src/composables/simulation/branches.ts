@@ -33,13 +33,18 @@ export class Branches {
     const parent = this.#shown
     const dropped = this.#all.length < BRANCHES_MAX ? null : this.#all.slice(1).find((each) => each !== parent)
     const number = Math.max(...this.#all.map(({ name }) => name.number)) + 1
-    this.#shown = { name: { number, parent: parent.name.number, added: parent.name.added + 1 }, session: parent.session.fork(fault) }
+    this.#shown = {
+      name: { number, parent: parent.name.number, added: parent.name.added + 1 },
+      session: parent.session.fork(fault),
+    }
     this.#all = [...this.#all.filter((each) => each !== dropped), this.#shown]
   }
 
   /** Runs each branch a stretch of the way to `atMs`; true once all have been there. */
   advance(atMs: number): boolean {
-    return this.#all.map(({ session }) => (session !== this.session && session.seenToMs >= atMs) || session.advance(atMs)).every(Boolean)
+    return this.#all
+      .map(({ session }) => (session !== this.session && session.seenToMs >= atMs) || session.advance(atMs))
+      .every(Boolean)
   }
 
   outlines(): readonly Branch[] {

@@ -1,7 +1,14 @@
 /** From what a person chooses to the plan of a simulation. Pure. */
 import { failuresTolerated } from '../../../../core/observe'
 import { PROTOCOLS } from '../../../../core/protocols'
-import { drawPlan, possibleProfiles, type FaultEvent, type Profile, type SimulationPlan, type Synchrony } from '../../../../sim'
+import {
+  drawPlan,
+  possibleProfiles,
+  type FaultEvent,
+  type Profile,
+  type SimulationPlan,
+  type Synchrony,
+} from '../../../../sim'
 
 export type Protocol = SimulationPlan['protocol']
 /** One member alone has nobody to disagree with. */
@@ -11,12 +18,31 @@ export type FaultGroup = 'process' | 'network' | 'clock' | 'disk' | 'operator' |
 export const FAULT_GROUPS: readonly FaultGroup[] = ['process', 'network', 'clock', 'disk', 'operator', 'byzantine']
 
 const GROUP_OF: Readonly<Record<FaultEvent['kind'], Exclude<FaultGroup, 'byzantine'>>> = {
-  'crash': 'process', 'power-loss': 'process', 'pause': 'process',
-  'partition': 'network', 'loss': 'network', 'duplication': 'network', 'reordering': 'network', 'clog': 'network', 'delay': 'network', 'drop': 'network',
-  'clock-jump': 'clock', 'clock-drift': 'clock',
-  'torn-write': 'disk', 'bit-rot': 'disk', 'misdirected-write': 'disk', 'misdirected-read': 'disk', 'fsync-error': 'disk', 'disk-full': 'disk', 'disk-stall': 'disk',
-  'transfer-leadership': 'operator', 'change-members': 'operator',
-  'lying-disk': 'disk', 'disk-loss': 'disk', 'memory-flip': 'process', 'late': 'network',
+  crash: 'process',
+  'power-loss': 'process',
+  pause: 'process',
+  partition: 'network',
+  loss: 'network',
+  duplication: 'network',
+  reordering: 'network',
+  clog: 'network',
+  delay: 'network',
+  drop: 'network',
+  'clock-jump': 'clock',
+  'clock-drift': 'clock',
+  'torn-write': 'disk',
+  'bit-rot': 'disk',
+  'misdirected-write': 'disk',
+  'misdirected-read': 'disk',
+  'fsync-error': 'disk',
+  'disk-full': 'disk',
+  'disk-stall': 'disk',
+  'transfer-leadership': 'operator',
+  'change-members': 'operator',
+  'lying-disk': 'disk',
+  'disk-loss': 'disk',
+  'memory-flip': 'process',
+  late: 'network',
 }
 export const groupOf = (kind: FaultEvent['kind']): Exclude<FaultGroup, 'byzantine'> => GROUP_OF[kind]
 
@@ -27,12 +53,20 @@ export interface Choices {
   readonly profile: Profile
   readonly synchrony: Synchrony['kind'] | 'drawn'
   readonly groups: readonly FaultGroup[]
-  /** More liars than the protocol tolerates, or clocks that drift more than a lease allows for: shows what then breaks. */
+  /**
+   * More liars than the protocol tolerates, or clocks that drift more than a lease allows for: shows what then breaks.
+   */
   readonly beyond: boolean
 }
 
 export const FIRST_CHOICES: Choices = {
-  protocol: 'raft', nodes: 5, seed: 1, profile: 'mixed', synchrony: 'drawn', groups: ['process', 'network', 'clock', 'disk', 'operator'], beyond: false,
+  protocol: 'raft',
+  nodes: 5,
+  seed: 1,
+  profile: 'mixed',
+  synchrony: 'drawn',
+  groups: ['process', 'network', 'clock', 'disk', 'operator'],
+  beyond: false,
 }
 export const isSuited = (profile: Profile, protocol: Protocol): boolean => possibleProfiles(protocol).includes(profile)
 export const SEED_MAX = 2 ** 31 - 1
@@ -40,22 +74,35 @@ export const SEED_MAX = 2 ** 31 - 1
 const DELTA_MS = 200
 const DRIFT_BEYOND = 4
 const SLOW = 'n1'
-/** In shortest election timeouts: when the slow one is made the leader, how long it leads before it is cut off, and for how long. */
+/**
+ * In shortest election timeouts: when the slow one is made the leader, how long it leads before it is cut off, and for
+ * how long.
+ */
 const EPISODE = { times: 4, firstElections: 3, everyElections: 8, leadsElections: 1, cutElections: 5 } as const
 const CROWD = { clients: 6, operationsPerSecond: 40 } as const
-/** Reads that go to whoever answers, of one key that is written all the time; who waits in vain for one that is cut off soon asks another. */
+/**
+ * Reads that go to whoever answers, of one key that is written all the time; who waits in vain for one that is cut off
+ * soon asks another.
+ */
 const READERS = { ...CROWD, readShare: 0.6, reads: 'any', keys: 1, timeoutMs: 250 } as const
 
 const synchronyOf = (kind: Synchrony['kind'], durationMs: number): Synchrony =>
-  kind === 'asynchronous' ? { kind } : kind === 'synchronous' ? { kind, deltaMs: DELTA_MS } : { kind, stabilisedAtMs: durationMs, deltaMs: DELTA_MS }
+  kind === 'asynchronous'
+    ? { kind }
+    : kind === 'synchronous'
+      ? { kind, deltaMs: DELTA_MS }
+      : { kind, stabilisedAtMs: durationMs, deltaMs: DELTA_MS }
 
 export function planOf(choices: Choices): SimulationPlan {
   const { protocol, nodes, seed, profile, synchrony, groups, beyond } = choices
   const drawn = drawPlan(protocol, seed, { nodes, profile })
   const has = (group: FaultGroup): boolean => groups.includes(group)
-  const network = has('network') ? drawn.network : { ...drawn.network, lossShare: 0, duplicationShare: 0, reorderingShare: 0, clogShare: 0 }
+  const network = has('network')
+    ? drawn.network
+    : { ...drawn.network, lossShare: 0, duplicationShare: 0, reorderingShare: 0, clogShare: 0 }
   const plan: SimulationPlan = {
-    ...drawn, network,
+    ...drawn,
+    network,
     synchrony: synchrony === 'drawn' ? drawn.synchrony : synchronyOf(synchrony, drawn.durationMs),
     clocks: has('clock') ? drawn.clocks : [],
     byzantine: has('byzantine') ? drawn.byzantine : [],
@@ -65,10 +112,12 @@ export function planOf(choices: Choices): SimulationPlan {
 }
 
 /** Only liars and leases have an assumption that can be broken here. */
-export const hasBeyond = (protocol: Protocol): boolean => PROTOCOLS[protocol].mayLie || 'reads' in PROTOCOLS[protocol].options
+export const hasBeyond = (protocol: Protocol): boolean =>
+  PROTOCOLS[protocol].mayLie || 'reads' in PROTOCOLS[protocol].options
 
 /** The same plan with one assumption of its protocol broken, and what shows it brought about. */
-export const beyondTheModel = (plan: SimulationPlan): SimulationPlan => (PROTOCOLS[plan.protocol].mayLie ? withTooManyLiars(plan) : withSlowClock(plan))
+export const beyondTheModel = (plan: SimulationPlan): SimulationPlan =>
+  PROTOCOLS[plan.protocol].mayLie ? withTooManyLiars(plan) : withSlowClock(plan)
 
 function withTooManyLiars(plan: SimulationPlan): SimulationPlan {
   const liars = Array.from({ length: failuresTolerated('byzantine', plan.nodes) + 1 }, (_, i) => `n${i + 1}`)
@@ -84,21 +133,40 @@ function withTooManyLiars(plan: SimulationPlan): SimulationPlan {
   }
 }
 
-/** A leader with a slow clock takes its lease for valid when the others have elected another: it is made the leader, and cut off. */
+/**
+ * A leader with a slow clock takes its lease for valid when the others have elected another: it is made the leader, and
+ * cut off.
+ */
 function withSlowClock(plan: SimulationPlan): SimulationPlan {
   const electionMs = plan.timing.electionTicks * plan.timing.tickMs
-  const begins = Array.from({ length: EPISODE.times }, (_, i) => (EPISODE.firstElections + i * EPISODE.everyElections) * electionMs)
+  const begins = Array.from(
+    { length: EPISODE.times },
+    (_, i) => (EPISODE.firstElections + i * EPISODE.everyElections) * electionMs,
+  )
   const episodes = begins.flatMap((atMs): FaultEvent[] => {
     const cutMs = atMs + EPISODE.leadsElections * electionMs
     return [
       { atMs, kind: 'transfer-leadership', to: SLOW },
-      { atMs: cutMs, untilMs: cutMs + EPISODE.cutElections * electionMs, kind: 'partition', shape: 'isolate', node: SLOW },
+      {
+        atMs: cutMs,
+        untilMs: cutMs + EPISODE.cutElections * electionMs,
+        kind: 'partition',
+        shape: 'isolate',
+        node: SLOW,
+      },
     ]
   })
   return {
     ...plan,
-    durationMs: Math.max(plan.durationMs, (EPISODE.firstElections + EPISODE.times * EPISODE.everyElections) * electionMs),
-    clocks: Array.from({ length: plan.nodes }, (_, i) => ({ node: `n${i + 1}`, rate: i === 0 ? 1 / DRIFT_BEYOND : 1, skewMs: 0 })),
+    durationMs: Math.max(
+      plan.durationMs,
+      (EPISODE.firstElections + EPISODE.times * EPISODE.everyElections) * electionMs,
+    ),
+    clocks: Array.from({ length: plan.nodes }, (_, i) => ({
+      node: `n${i + 1}`,
+      rate: i === 0 ? 1 / DRIFT_BEYOND : 1,
+      skewMs: 0,
+    })),
     workload: { ...plan.workload, ...READERS },
     options: { ...plan.options, readMode: 'lease', leadershipTransfer: true },
     faults: [...plan.faults, ...episodes].sort((one, other) => one.atMs - other.atMs),

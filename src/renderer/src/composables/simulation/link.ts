@@ -15,7 +15,10 @@ function trustedWorkerUrl(): string {
   const factory = (window as { trustedTypes?: PolicyFactory }).trustedTypes
   if (!factory) return workerUrl
   policy ??= factory.createPolicy('quorate-simulator', {
-    createScriptURL: (url) => { if (url !== workerUrl) throw new TypeError('Only the simulator runs as a worker.'); return url },
+    createScriptURL: (url) => {
+      if (url !== workerUrl) throw new TypeError('Only the simulator runs as a worker.')
+      return url
+    },
   })
   return policy.createScriptURL(workerUrl) as string
 }
@@ -41,8 +44,12 @@ export class SimulatorLink {
   begin(): void {
     this.end()
     const worker = startWorker()
-    worker.onmessage = (event: MessageEvent<FromSimulator>) => { this.#heard(event.data) }
-    worker.onerror = (event) => { this.#heard({ kind: 'failed', message: event.message }) }
+    worker.onmessage = (event: MessageEvent<FromSimulator>) => {
+      this.#heard(event.data)
+    }
+    worker.onerror = (event) => {
+      this.#heard({ kind: 'failed', message: event.message })
+    }
     this.#worker = worker
   }
 
@@ -70,7 +77,8 @@ export class SimulatorLink {
   }
 
   #heard(message: FromSimulator): void {
-    if (message.kind === 'failed' || (message.kind === 'frame' && message.isAnswer)) this.#asked = Math.max(0, this.#asked - 1)
+    if (message.kind === 'failed' || (message.kind === 'frame' && message.isAnswer))
+      this.#asked = Math.max(0, this.#asked - 1)
     if (this.#nextMs !== null && this.isIdle && message.kind === 'frame') {
       this.ask({ kind: 'go-to', atMs: this.#nextMs })
       this.#nextMs = null

@@ -1,7 +1,18 @@
 /** What the page asks of the worker that simulates, and what it is told. Plain data both ways. */
 import type { ClusterMoment } from '../../../../core/observation'
 import type { EpochTimeline } from '../../../../core/observe/types'
-import type { Explanation, FaultEvent, Figures, LinearizabilityVerdict, LogRow, NodeSummary, SimulationCounts, SimulationPlan, TraceEvent, Violation } from '../../../../sim'
+import type {
+  Explanation,
+  FaultEvent,
+  Figures,
+  LinearizabilityVerdict,
+  LogRow,
+  NodeSummary,
+  SimulationCounts,
+  SimulationPlan,
+  TraceEvent,
+  Violation,
+} from '../../../../sim'
 
 /** Midnight of a day, in the clock's time: a simulation begins at 00:00:00. */
 export const ORIGIN_MS = new Date(2000, 0, 1).getTime()
@@ -9,7 +20,11 @@ export const ORIGIN_MS = new Date(2000, 0, 1).getTime()
 export type ToSimulator =
   | { readonly kind: 'open'; readonly plan: SimulationPlan; readonly originMs: number }
   /** Takes up the branches of a worker that was ended. */
-  | { readonly kind: 'reopen'; readonly branches: readonly Pick<Branch, 'name' | 'plan' | 'isShown'>[]; readonly originMs: number }
+  | {
+      readonly kind: 'reopen'
+      readonly branches: readonly Pick<Branch, 'name' | 'plan' | 'isShown'>[]
+      readonly originMs: number
+    }
   /** Shows another branch at the same moment. */
   | { readonly kind: 'switch'; readonly number: number }
   /** Earlier than now: runs again from the start. */
@@ -62,14 +77,20 @@ export interface SimulatorFrame {
   readonly nowMs: number
   readonly endMs: number
   readonly isDone: boolean
-  /** False while the simulation is on its way: members and logs are of the last sample before this moment, or more of the way is to come. */
+  /**
+   * False while the simulation is on its way: members and logs are of the last sample before this moment, or more of
+   * the way is to come.
+   */
   readonly isSettled: boolean
   /** How far this plan was simulated; scrubbing up to here shows what was seen. */
   readonly seenToMs: number
   readonly plan: SimulationPlan
   /** Known from when it was first seen, wherever one scrubs to since then. */
   readonly violation: Violation | null
-  /** What the histories of the clients were found to be; null until the end was seen, and where an invariant was broken before. */
+  /**
+   * What the histories of the clients were found to be; null until the end was seen, and where an invariant was broken
+   * before.
+   */
   readonly verdict: LinearizabilityVerdict | null
   /** Times are `originMs` later than the simulation's, so that clocks show the time since its start. */
   readonly moment: ClusterMoment
@@ -85,7 +106,10 @@ export interface SimulatorFrame {
 }
 
 /** What the controls of a film need to know. */
-export type Track = Pick<SimulatorFrame, 'nowMs' | 'endMs' | 'isDone' | 'isSettled' | 'seenToMs' | 'violation' | 'faults'> & { readonly plan: Pick<SimulationPlan, 'durationMs' | 'faults'> }
+export type Track = Pick<
+  SimulatorFrame,
+  'nowMs' | 'endMs' | 'isDone' | 'isSettled' | 'seenToMs' | 'violation' | 'faults'
+> & { readonly plan: Pick<SimulationPlan, 'durationMs' | 'faults'> }
 
 export type Outline = Pick<SimulatorFrame, 'plan' | 'seenToMs' | 'violation' | 'timeline'>
 
@@ -105,7 +129,12 @@ export interface ShortestRun {
 
 export type FromSimulator =
   /** An answer to a request, or how it goes on after one. */
-  | { readonly kind: 'frame'; readonly isAnswer: boolean; readonly frame: SimulatorFrame; readonly branches: readonly Branch[] }
+  | {
+      readonly kind: 'frame'
+      readonly isAnswer: boolean
+      readonly frame: SimulatorFrame
+      readonly branches: readonly Branch[]
+    }
   | { readonly kind: 'measured'; readonly run: MeasuredRun }
   | { readonly kind: 'explained'; readonly shortest: ShortestRun }
   /** The simulator itself broke; its text is for a report. */

@@ -31,7 +31,10 @@ export function usePlayer({ show, isBusy, shownMs }: Screen): Player {
   function tick(atMs: number): void {
     if (!isPlaying.value) return
     const aheadMsMax = FRAME_MS_MAX * speed.value
-    wantedMs = Math.min(wantedMs + Math.min(FRAME_MS_MAX, atMs - (lastTickMs ?? atMs)) * speed.value, shownMs() + aheadMsMax)
+    wantedMs = Math.min(
+      wantedMs + Math.min(FRAME_MS_MAX, atMs - (lastTickMs ?? atMs)) * speed.value,
+      shownMs() + aheadMsMax,
+    )
     lastTickMs = atMs
     if (!isBusy()) show(wantedMs)
     request = requestAnimationFrame(tick)
@@ -42,7 +45,9 @@ export function usePlayer({ show, isBusy, shownMs }: Screen): Player {
   }
   onScopeDispose(pause)
   return {
-    isPlaying, speed, pause,
+    isPlaying,
+    speed,
+    pause,
     play: (fromMs) => {
       if (isPlaying.value) return
       isPlaying.value = true

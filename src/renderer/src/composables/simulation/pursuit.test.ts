@@ -16,11 +16,16 @@ beforeEach(() => {
   told = []
   waiting = []
   clockMs = 0
-  pursuit = new Pursuit({ tell: (message) => void told.push(message), nowMs: () => (clockMs += PURSUIT_LIMITS.stretchMs), later: (run) => void waiting.push(run) })
+  pursuit = new Pursuit({
+    tell: (message) => void told.push(message),
+    nowMs: () => (clockMs += PURSUIT_LIMITS.stretchMs),
+    later: (run) => void waiting.push(run),
+  })
   pursuit.receive({ kind: 'open', plan: plan(), originMs: 0 })
 })
 
-const frames = (): { readonly isAnswer: boolean; readonly frame: SimulatorFrame }[] => told.flatMap((message) => (message.kind === 'frame' ? [message] : []))
+const frames = (): { readonly isAnswer: boolean; readonly frame: SimulatorFrame }[] =>
+  told.flatMap((message) => (message.kind === 'frame' ? [message] : []))
 const last = (): SimulatorFrame => (frames().at(-1) as { frame: SimulatorFrame }).frame
 function settle(): void {
   for (let run = waiting.shift(); run; run = waiting.shift()) run()
@@ -46,7 +51,11 @@ describe('a moment that the simulation has to run to', () => {
     const places = frames().map(({ frame }) => frame.nowMs)
     expect(places.length).toBeGreaterThan(3)
     expect(places).toEqual([...places].sort((a, b) => a - b))
-    expect(frames().slice(1).every(({ isAnswer }) => !isAnswer)).toBe(true)
+    expect(
+      frames()
+        .slice(1)
+        .every(({ isAnswer }) => !isAnswer),
+    ).toBe(true)
     expect(frames().filter(({ frame }) => frame.isSettled)).toHaveLength(1)
     expect(last()).toEqual(exact(8_000))
   })
@@ -58,13 +67,21 @@ describe('a moment that the simulation has to run to', () => {
     const then = exact(5_120)
     expect([shown.isSettled, shown.nowMs, shown.seenToMs]).toEqual([false, 5_120, 9_000])
     // Only whoever saw further knows which message will be lost.
-    expect(shown.messages.map(({ id }) => id)).toEqual(expect.arrayContaining(then.messages.filter(({ lost }) => !lost).map(({ id }) => id)))
+    expect(shown.messages.map(({ id }) => id)).toEqual(
+      expect.arrayContaining(then.messages.filter(({ lost }) => !lost).map(({ id }) => id)),
+    )
     expect(shown.events).toEqual(then.events)
-    expect(shown.faults.filter(({ isInForce }) => isInForce).map(({ at }) => at)).toEqual(then.faults.filter(({ isInForce }) => isInForce).map(({ at }) => at))
+    expect(shown.faults.filter(({ isInForce }) => isInForce).map(({ at }) => at)).toEqual(
+      then.faults.filter(({ isInForce }) => isInForce).map(({ at }) => at),
+    )
     expect(then.moment.atMs - shown.moment.atMs).toBeLessThanOrEqual(250)
     settle()
     expect(last().isSettled).toBe(true)
-    expect({ ...without(last()), messages: null, faults: null }).toEqual({ ...without(then), messages: null, faults: null })
+    expect({ ...without(last()), messages: null, faults: null }).toEqual({
+      ...without(then),
+      messages: null,
+      faults: null,
+    })
   })
 
   it('is given up for the next one: of a drag over the track only the last moment is run to', () => {
@@ -74,7 +91,11 @@ describe('a moment that the simulation has to run to', () => {
     expect(waiting).toHaveLength(1)
     told = []
     settle()
-    expect(frames().filter(({ frame }) => frame.isSettled).map(({ frame }) => frame.nowMs)).toEqual([3_000])
+    expect(
+      frames()
+        .filter(({ frame }) => frame.isSettled)
+        .map(({ frame }) => frame.nowMs),
+    ).toEqual([3_000])
   })
 
   it('is where a step and a fork go on from, though it was not reached yet', () => {

@@ -1,6 +1,7 @@
 /**
- * Answers what the page asks, at once: where the simulation has to run first, what was recorded of the moment wanted, or how far it has come. Then it
- * runs in stretches, hears what is asked meanwhile, and tells the frame of that very moment once it is there.
+ * Answers what the page asks, at once: where the simulation has to run first, what was recorded of the moment wanted,
+ * or how far it has come. Then it runs in stretches, hears what is asked meanwhile, and tells the frame of that very
+ * moment once it is there.
  */
 import { Simulation, type SimulationPlan } from '../../../../sim'
 import { Branches, FIRST_BRANCH } from './branches'
@@ -53,7 +54,10 @@ export class Pursuit {
   #answer(request: ToSimulator): void {
     if (request.kind === 'open' || request.kind === 'reopen') {
       this.#wantedMs = null
-      this.#branches = new Branches(request.kind === 'open' ? [{ name: FIRST_BRANCH, plan: request.plan, isShown: true }] : request.branches, request.originMs)
+      this.#branches = new Branches(
+        request.kind === 'open' ? [{ name: FIRST_BRANCH, plan: request.plan, isShown: true }] : request.branches,
+        request.originMs,
+      )
     }
     const branches = this.#branches
     if (!branches) return
@@ -110,14 +114,20 @@ export class Pursuit {
     const branches = this.#branches
     if (!branches || this.#wantedMs === null) return
     this.#run(branches, PURSUIT_LIMITS.stretchMs)
-    if (this.#wantedMs === null || this.#around.nowMs() >= this.#toldMs + PURSUIT_LIMITS.tellEveryMs) this.#show(branches, false)
+    if (this.#wantedMs === null || this.#around.nowMs() >= this.#toldMs + PURSUIT_LIMITS.tellEveryMs)
+      this.#show(branches, false)
   }
 
   #show(branches: Branches, isAnswer: boolean): void {
     const { session } = branches
     const recorded = this.#wantedMs === null ? null : session.recorded(this.#wantedMs)
     this.#toldMs = this.#around.nowMs()
-    this.#around.tell({ kind: 'frame', isAnswer, branches: branches.outlines(), frame: recorded ?? { ...session.frame(), isSettled: this.#wantedMs === null } })
+    this.#around.tell({
+      kind: 'frame',
+      isAnswer,
+      branches: branches.outlines(),
+      frame: recorded ?? { ...session.frame(), isSettled: this.#wantedMs === null },
+    })
   }
 
   #broke(error: unknown): void {

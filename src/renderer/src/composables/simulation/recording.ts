@@ -16,7 +16,13 @@ export const RECORDING_LIMITS = {
 /** A message that is lost is drawn for so long. */
 const LOST_SHOWN_MS = 120
 
-export const QUIET_KINDS: ReadonlySet<TraceEvent['kind']> = new Set<TraceEvent['kind']>(['sent', 'delivered', 'dropped', 'committed', 'applied'])
+export const QUIET_KINDS: ReadonlySet<TraceEvent['kind']> = new Set<TraceEvent['kind']>([
+  'sent',
+  'delivered',
+  'dropped',
+  'committed',
+  'applied',
+])
 
 type Sent = Extract<TraceEvent, { kind: 'sent' }>
 type Dropped = Extract<TraceEvent, { kind: 'dropped' }>
@@ -48,12 +54,14 @@ export class Recording {
     this.#events.push(event)
     if (event.kind === 'sent') this.#sent.push(event)
     else if (event.kind === 'dropped') this.#lost.set(event.id, event)
-    else if (event.kind === 'fault-began' || event.kind === 'fault-ended') this.#faults.push({ place: this.#events.length, event })
+    else if (event.kind === 'fault-began' || event.kind === 'fault-ended')
+      this.#faults.push({ place: this.#events.length, event })
   }
 
   /** Later than all that were kept before. */
   keep(sample: Sample): void {
-    if (this.#samples.length >= RECORDING_LIMITS.samplesMax) this.#samples = this.#samples.filter((_, at) => at % 2 === 0)
+    if (this.#samples.length >= RECORDING_LIMITS.samplesMax)
+      this.#samples = this.#samples.filter((_, at) => at % 2 === 0)
     this.#samples.push(sample)
   }
 
@@ -74,12 +82,24 @@ export class Recording {
   messagesAt(atMs: number): MessageUnderWay[] {
     const found: MessageUnderWay[] = []
     let at = placeAfter(this.#sent, atMs, timeOf) - 1
-    for (let looked = 0; at >= 0 && looked < RECORDING_LIMITS.messagesLookedAtMax && found.length < RECORDING_LIMITS.messagesShownMax; at--, looked++) {
+    for (
+      let looked = 0;
+      at >= 0 && looked < RECORDING_LIMITS.messagesLookedAtMax && found.length < RECORDING_LIMITS.messagesShownMax;
+      at--, looked++
+    ) {
       const sent = this.#sent[at] as Sent
       const dropped = this.#lost.get(sent.id)
       const arrivesMs = dropped ? Math.max(dropped.atMs, sent.atMs + LOST_SHOWN_MS) : sent.deliverAtMs
       if (arrivesMs < atMs) continue
-      found.push({ id: sent.id, from: sent.from, to: sent.to, message: sent.message, sentMs: sent.atMs, arrivesMs, lost: dropped !== undefined })
+      found.push({
+        id: sent.id,
+        from: sent.from,
+        to: sent.to,
+        message: sent.message,
+        sentMs: sent.atMs,
+        arrivesMs,
+        lost: dropped !== undefined,
+      })
     }
     return found
   }
@@ -102,7 +122,13 @@ export class Recording {
       const began = seen.get(event.fault)
       if (event.kind === 'fault-began') {
         const lasts = 'untilMs' in event.what
-        seen.set(event.fault, { at: event.fault, what: event.what, fromMs: event.atMs, untilMs: lasts ? null : event.atMs, isInForce: lasts && isPast })
+        seen.set(event.fault, {
+          at: event.fault,
+          what: event.what,
+          fromMs: event.atMs,
+          untilMs: lasts ? null : event.atMs,
+          isInForce: lasts && isPast,
+        })
       } else if (began) seen.set(event.fault, { ...began, untilMs: event.atMs, isInForce: began.isInForce && !isPast })
     }
     return [...seen.values()]

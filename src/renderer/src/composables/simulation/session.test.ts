@@ -44,7 +44,9 @@ describe('a session', () => {
     const before = session.frame()
     session = session.fork(faultOf('crash', 'n2', [], AT_MS, 2_000))
     const forked = session.frame()
-    expect(forked.events.filter((event) => event.atMs < AT_MS)).toEqual(before.events.filter((event) => event.atMs < AT_MS))
+    expect(forked.events.filter((event) => event.atMs < AT_MS)).toEqual(
+      before.events.filter((event) => event.atMs < AT_MS),
+    )
     expect(forked.plan.faults.length).toBe(before.plan.faults.length + 1)
     expect(forked.faults.find(({ isInForce }) => isInForce)?.what).toMatchObject({ kind: 'crash', node: 'n2' })
     session.goTo(AT_MS + 1_000)
@@ -57,7 +59,9 @@ describe('a session', () => {
     const before = session.frame()
     const to = before.nodes.find((node) => node.role !== 'leader')?.id ?? ''
     session = session.fork(faultOf('transfer-leadership', to, [], 2 * AT_MS, 0))
-    expect(session.frame().events.filter(({ atMs }) => atMs < 2 * AT_MS)).toEqual(before.events.filter(({ atMs }) => atMs < 2 * AT_MS))
+    expect(session.frame().events.filter(({ atMs }) => atMs < 2 * AT_MS)).toEqual(
+      before.events.filter(({ atMs }) => atMs < 2 * AT_MS),
+    )
     session.goTo(2 * AT_MS + 1_000)
     expect(session.frame().nodes.find((node) => node.id === to)?.role).toBe('leader')
   })
@@ -122,7 +126,11 @@ describe('a session', () => {
     expect(session.frame().violation).toEqual(violation)
   })
 
-  it.each([['raft', 'Leader Lease'], ['paxos', 'Lease'], ['pbft', 'Prepared Certificates']] as const)('shows with its first seed what breaks %s where an assumption is broken', (protocol, invariant) => {
+  it.each([
+    ['raft', 'Leader Lease'],
+    ['paxos', 'Lease'],
+    ['pbft', 'Prepared Certificates'],
+  ] as const)('shows with its first seed what breaks %s where an assumption is broken', (protocol, invariant) => {
     const session = begin({ protocol, nodes: nodeCounts(protocol).at(-2) ?? 0, beyond: true })
     session.goTo(session.simulation.endMs)
     expect(session.frame().violation?.invariant).toContain(invariant)
@@ -132,14 +140,25 @@ describe('a session', () => {
 describe('choices', () => {
   it.each(PROTOCOL_NAMES)('of everything give the run of %s that the command line makes of the seed', (protocol) => {
     const nodes = nodeCounts(protocol).at(-2) ?? 0
-    for (let seed = 1; seed <= 20; seed++) expect(planOf(choices({ protocol, nodes, seed, groups: FAULT_GROUPS }))).toEqual(drawPlan(protocol, seed, { nodes, profile: 'mixed' }))
+    for (let seed = 1; seed <= 20; seed++)
+      expect(planOf(choices({ protocol, nodes, seed, groups: FAULT_GROUPS }))).toEqual(
+        drawPlan(protocol, seed, { nodes, profile: 'mixed' }),
+      )
   })
 })
 
 describe('faults', () => {
   it('cut the links that they cut', () => {
-    expect([...cutLinks([splitFault([['n1', 'n2'], ['n3']], 0, 1)], ['n1', 'n2', 'n3'])].sort()).toEqual(['n1>n3', 'n2>n3', 'n3>n1', 'n3>n2'])
-    expect([...cutLinks([faultOf('one-way', 'n1', ['n2', 'n3'], 0, 1)], ['n1', 'n2', 'n3'])].sort()).toEqual(['n1>n2', 'n1>n3'])
+    expect([...cutLinks([splitFault([['n1', 'n2'], ['n3']], 0, 1)], ['n1', 'n2', 'n3'])].sort()).toEqual([
+      'n1>n3',
+      'n2>n3',
+      'n3>n1',
+      'n3>n2',
+    ])
+    expect([...cutLinks([faultOf('one-way', 'n1', ['n2', 'n3'], 0, 1)], ['n1', 'n2', 'n3'])].sort()).toEqual([
+      'n1>n2',
+      'n1>n3',
+    ])
     const ring = cutLinks([faultOf('ring', 'n1', [], 0, 1)], IDS)
     expect(ring.has('n1>n5')).toBe(false)
     expect(ring.has('n1>n3')).toBe(true)

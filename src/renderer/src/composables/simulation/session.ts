@@ -1,11 +1,20 @@
 /**
- * One simulation as a window looks at it: forward, back, and sideways into a fork. A simulation is a pure function of its plan, so
- * going back is running it again from the start, and only what lies beyond the furthest point seen is news. Until it has run there
- * again, what was recorded of that moment can be shown.
+ * One simulation as a window looks at it: forward, back, and sideways into a fork. A simulation is a pure function of
+ * its plan, so going back is running it again from the start, and only what lies beyond the furthest point seen is
+ * news. Until it has run there again, what was recorded of that moment can be shown.
  */
 import type { ClusterMoment, NodeObservation } from '../../../../core/observation'
 import { startTimeline, type TimelineBuilder } from '../../../../core/observe'
-import { explain, shrink, Simulation, type FaultEvent, type LinearizabilityVerdict, type SimulationPlan, type TraceEvent, type Violation } from '../../../../sim'
+import {
+  explain,
+  shrink,
+  Simulation,
+  type FaultEvent,
+  type LinearizabilityVerdict,
+  type SimulationPlan,
+  type TraceEvent,
+  type Violation,
+} from '../../../../sim'
 import { allowing } from './faults'
 import type { NodeLog, Outline, ShortestRun, SimulatorFrame } from './messages'
 import { QUIET_KINDS, Recording, type Sample } from './recording'
@@ -25,7 +34,17 @@ const STALE_AFTER_MS = 3_600_000
 
 const BEGUN_MS = 1
 
-const STATE_KINDS = new Set<TraceEvent['kind']>(['role', 'term', 'leader', 'members', 'crash', 'restart', 'rotten', 'fault-began', 'fault-ended'])
+const STATE_KINDS = new Set<TraceEvent['kind']>([
+  'role',
+  'term',
+  'leader',
+  'members',
+  'crash',
+  'restart',
+  'rotten',
+  'fault-began',
+  'fault-ended',
+])
 
 export class SimulatorSession {
   readonly #originMs: number
@@ -51,7 +70,11 @@ export class SimulatorSession {
 
   #begin(): Simulation {
     this.#count = 0
-    return new Simulation(this.#plan, { onEvent: (event) => { this.#heard(event) } })
+    return new Simulation(this.#plan, {
+      onEvent: (event) => {
+        this.#heard(event)
+      },
+    })
   }
 
   #heard(event: TraceEvent): void {
@@ -91,7 +114,9 @@ export class SimulatorSession {
     if (atMs < this.#simulation.nowMs) this.#simulation = this.#begin()
     if (!this.#isAt(atMs)) {
       // A change is sampled when it happens: else the timeline would depend on how fast the run was played.
-      this.#simulation.runUntil(Math.min(atMs, this.#simulation.nowMs + SESSION_LIMITS.sampleEveryMs), () => { if (this.#isSampleDue) this.#sample() })
+      this.#simulation.runUntil(Math.min(atMs, this.#simulation.nowMs + SESSION_LIMITS.sampleEveryMs), () => {
+        if (this.#isSampleDue) this.#sample()
+      })
       this.#sample()
     }
     return this.#isAt(atMs)
@@ -122,7 +147,12 @@ export class SimulatorSession {
 
   /** What is known of the run as a whole. */
   outline(): Outline {
-    return { plan: this.#plan, seenToMs: this.#seenToMs, violation: this.#violation, timeline: this.#timeline.until(this.#originMs + this.#seenToMs) }
+    return {
+      plan: this.#plan,
+      seenToMs: this.#seenToMs,
+      violation: this.#violation,
+      timeline: this.#timeline.until(this.#originMs + this.#seenToMs),
+    }
   }
 
   explain(): ShortestRun | null {
@@ -148,12 +178,22 @@ export class SimulatorSession {
   #now(): Sample {
     const simulation = this.#simulation
     const moment = this.#moment()
-    return { nowMs: simulation.nowMs, isDone: simulation.isDone, moment, nodes: simulation.nodes(), logs: this.#logs(moment), counts: simulation.report().counts }
+    return {
+      nowMs: simulation.nowMs,
+      isDone: simulation.isDone,
+      moment,
+      nodes: simulation.nodes(),
+      logs: this.#logs(moment),
+      counts: simulation.report().counts,
+    }
   }
 
   #moment(): ClusterMoment {
     const moment = this.#simulation.moment()
-    const shift = (observation: NodeObservation): NodeObservation => ({ ...observation, atMs: observation.atMs + this.#originMs })
+    const shift = (observation: NodeObservation): NodeObservation => ({
+      ...observation,
+      atMs: observation.atMs + this.#originMs,
+    })
     return { ...moment, atMs: moment.atMs + this.#originMs, observations: moment.observations.map(shift) }
   }
 
@@ -161,26 +201,54 @@ export class SimulatorSession {
     return this.#shown(this.#now(), this.#simulation.nowMs, this.#count, true)
   }
 
-  /** What was recorded of a moment seen before: messages, events and faults of that very moment, the rest of the last sample before it. */
+  /**
+   * What was recorded of a moment seen before: messages, events and faults of that very moment, the rest of the last
+   * sample before it.
+   */
   recorded(atMs: number): SimulatorFrame | null {
     const sample = atMs <= this.#seenToMs ? this.#recording.sampleAt(atMs) : null
     return sample === null ? null : this.#shown(sample, atMs, this.#recording.countAt(atMs), false)
   }
 
-  #shown({ isDone, moment, nodes, logs, counts }: Sample, nowMs: number, count: number, isSettled: boolean): SimulatorFrame {
+  #shown(
+    { isDone, moment, nodes, logs, counts }: Sample,
+    nowMs: number,
+    count: number,
+    isSettled: boolean,
+  ): SimulatorFrame {
     return {
-      nowMs, endMs: this.#simulation.endMs, isDone, isSettled, ...this.outline(), verdict: this.#verdict, moment, nodes,
-      messages: this.#recording.messagesAt(nowMs), logs, events: this.#recording.eventsUpTo(count), faults: this.#recording.faultsUpTo(count), counts,
+      nowMs,
+      endMs: this.#simulation.endMs,
+      isDone,
+      isSettled,
+      ...this.outline(),
+      verdict: this.#verdict,
+      moment,
+      nodes,
+      messages: this.#recording.messagesAt(nowMs),
+      logs,
+      events: this.#recording.eventsUpTo(count),
+      faults: this.#recording.faultsUpTo(count),
+      counts,
     }
   }
 
   /** The same stretch of all logs: up to the furthest place that any of them reaches. */
   #logs(moment: ClusterMoment): NodeLog[] {
-    const positions = moment.observations.map((observation) => ({ nodeId: observation.nodeId, log: observation.groups[0]?.log }))
+    const positions = moment.observations.map((observation) => ({
+      nodeId: observation.nodeId,
+      log: observation.groups[0]?.log,
+    }))
     const valueOf = (position: unknown): number | null =>
-      typeof position === 'object' && position !== null && 'value' in position && typeof position.value === 'bigint' ? Number(position.value) : null
+      typeof position === 'object' && position !== null && 'value' in position && typeof position.value === 'bigint'
+        ? Number(position.value)
+        : null
     const last = Math.max(0, ...positions.map(({ log }) => valueOf(log?.last) ?? 0))
     const from = Math.max(1, last - SESSION_LIMITS.logRowsMax + 1)
-    return positions.map(({ nodeId, log }) => ({ nodeId, firstIndex: valueOf(log?.firstAvailable) ?? 1, rows: this.#simulation.log(nodeId, from, last + 1) }))
+    return positions.map(({ nodeId, log }) => ({
+      nodeId,
+      firstIndex: valueOf(log?.firstAvailable) ?? 1,
+      rows: this.#simulation.log(nodeId, from, last + 1),
+    }))
   }
 }

@@ -11,7 +11,16 @@ import { SimulatorSession } from './session'
 
 /** An inquiry goes on for so long before it says how far it is. */
 const STRETCH_MS = 120
-const STOPS: ReadonlySet<TraceEvent['kind']> = new Set(['invoked', 'completed', 'fault-began', 'fault-ended', 'role', 'restart', 'misbehaviour', 'violated'])
+const STOPS: ReadonlySet<TraceEvent['kind']> = new Set([
+  'invoked',
+  'completed',
+  'fault-began',
+  'fault-ended',
+  'role',
+  'restart',
+  'misbehaviour',
+  'violated',
+])
 
 /** A whole run. */
 export interface Reel {
@@ -29,12 +38,25 @@ function reelOf(session: SimulatorSession): Reel {
   const lost = new Set(events.flatMap((event) => (event.kind === 'dropped' ? [event.id] : [])))
   const sent = events.filter((event) => event.kind === 'sent')
   return {
-    endMs: simulation.nowMs, operations: simulation.script?.operations() ?? [], stopsMs: events.filter(({ kind }) => STOPS.has(kind)).map(({ atMs }) => atMs),
-    messages: sent.map(({ id, from, to, message, atMs, deliverAtMs }) => ({ id, from, to, message, sentMs: atMs, arrivesMs: deliverAtMs, lost: lost.has(id) })),
+    endMs: simulation.nowMs,
+    operations: simulation.script?.operations() ?? [],
+    stopsMs: events.filter(({ kind }) => STOPS.has(kind)).map(({ atMs }) => atMs),
+    messages: sent.map(({ id, from, to, message, atMs, deliverAtMs }) => ({
+      id,
+      from,
+      to,
+      message,
+      sentMs: atMs,
+      arrivesMs: deliverAtMs,
+      lost: lost.has(id),
+    })),
   }
 }
 
-const verdictOf = (scenario: Scenario, settings: Settings, trial: Trial): Verdict => ({ ...new Inquiry(scenario, { half: 'holds', settings }).add(trial), isDone: true })
+const verdictOf = (scenario: Scenario, settings: Settings, trial: Trial): Verdict => ({
+  ...new Inquiry(scenario, { half: 'holds', settings }).add(trial),
+  isDone: true,
+})
 
 export class Trials {
   readonly #nowMs: () => number

@@ -4,9 +4,14 @@ import { Pursuit } from './pursuit'
 import { answerOf, Trials, type TrialsCall } from './trials'
 
 const pursuit = new Pursuit({
-  tell: (message) => { self.postMessage(message) }, nowMs: () => performance.now(),
+  tell: (message) => {
+    self.postMessage(message)
+  },
+  nowMs: () => performance.now(),
   // Requests that came meanwhile are tasks that stand before it.
-  later: (run) => { setTimeout(run, 0) },
+  later: (run) => {
+    setTimeout(run, 0)
+  },
 })
 
 const trials = new Trials(() => performance.now())

@@ -1,13 +1,21 @@
 /**
- * The moment that every view shows: live, or any moment of recorded history. Playing moves the moment on at 1x to 60x until it has
- * caught up with the present.
+ * The moment that every view shows: live, or any moment of recorded history. Playing moves the moment on at 1x to 60x
+ * until it has caught up with the present.
  */
 import { defineStore } from 'pinia'
 import { computed, shallowRef, watch } from 'vue'
 import { useConsole } from '../connection/console'
 import { useEvery, useNow } from '../../ui/ticking'
 
-export const TIME_LIMITS = { tickMs: 1_000, frameMs: 100, extentEveryMs: 15_000, firstExtentEveryMs: 2_000, liveWithinMs: 750, stepMs: 1_000, longStepMs: 30_000 } as const
+export const TIME_LIMITS = {
+  tickMs: 1_000,
+  frameMs: 100,
+  extentEveryMs: 15_000,
+  firstExtentEveryMs: 2_000,
+  liveWithinMs: 750,
+  stepMs: 1_000,
+  longStepMs: 30_000,
+} as const
 export const SPEEDS = [1, 2, 5, 10, 30, 60] as const
 export type Speed = (typeof SPEEDS)[number]
 
@@ -57,15 +65,33 @@ export const useTime = defineStore('time', () => {
     if (next >= now - TIME_LIMITS.liveWithinMs && speed.value > 1) goLive()
     else heldAtMs.value = Math.min(next, now)
   }
-  watch(() => playing.value && !isLive.value, (plays, _before, onEnd) => {
-    if (!plays) return
-    lastFrameMs = Date.now()
-    const timer = setInterval(() => document.hidden || playOn(), TIME_LIMITS.frameMs)
-    onEnd(() => clearInterval(timer))
-  })
+  watch(
+    () => playing.value && !isLive.value,
+    (plays, _before, onEnd) => {
+      if (!plays) return
+      lastFrameMs = Date.now()
+      const timer = setInterval(() => document.hidden || playOn(), TIME_LIMITS.frameMs)
+      onEnd(() => clearInterval(timer))
+    },
+  )
   useEvery(TIME_LIMITS.extentEveryMs, () => void readExtent())
   // A fresh console has recorded nothing yet: its first moment is wanted soon.
   useEvery(TIME_LIMITS.firstExtentEveryMs, () => extentFromMs.value === null && void readExtent())
   void readExtent()
-  return { nowMs, mode, isLive, atMs, viewMs, fromMs, recordedFromMs: extentFromMs, playing, speed, goLive, goTo, step, togglePause, readExtent }
+  return {
+    nowMs,
+    mode,
+    isLive,
+    atMs,
+    viewMs,
+    fromMs,
+    recordedFromMs: extentFromMs,
+    playing,
+    speed,
+    goLive,
+    goTo,
+    step,
+    togglePause,
+    readExtent,
+  }
 })

@@ -26,11 +26,14 @@ export const useToasts = defineStore('toasts', () => {
     messages.value = [...messages.value, { ...toast, id }].slice(-TOASTS_MAX)
     if (toast.severity === 'info') setTimeout(() => remove(id), NEWS_SHOWN_MS_MAX)
   }
-  const show = (title: string, text?: string, severity: Toast['severity'] = 'info'): void => add(text === undefined ? { severity, title } : { severity, title, text })
-  const fail = (title: string, failure: Failure, subject = title): void => add({ severity: 'critical', title, failure, subject })
+  const show = (title: string, text?: string, severity: Toast['severity'] = 'info'): void =>
+    add(text === undefined ? { severity, title } : { severity, title, text })
+  const fail = (title: string, failure: Failure, subject = title): void =>
+    add({ severity: 'critical', title, failure, subject })
   const update = (subject: string, title: string): void => add({ severity: 'info', title, subject })
   /** Takes back what is no longer true. */
-  const withdraw = (subject: string): void => void (messages.value = messages.value.filter((toast) => toast.subject !== subject))
+  const withdraw = (subject: string): void =>
+    void (messages.value = messages.value.filter((toast) => toast.subject !== subject))
   const remove = (id: number): void => void (messages.value = messages.value.filter((toast) => toast.id !== id))
   return { messages, show, fail, update, withdraw, remove }
 })

@@ -16,7 +16,8 @@ const LIMITS = {
 
 /** Least squares. */
 function lineThrough(points: readonly ChartPoint[]): { readonly slope: number; readonly fit: number } {
-  const mean = (of: (point: ChartPoint) => number): number => points.reduce((sum, point) => sum + of(point), 0) / points.length
+  const mean = (of: (point: ChartPoint) => number): number =>
+    points.reduce((sum, point) => sum + of(point), 0) / points.length
   const [meanX, meanY] = [mean(({ x }) => x), mean(({ y }) => y)]
   const together = mean(({ x, y }) => (x - meanX) * (y - meanY))
   const slope = together / mean(({ x }) => (x - meanX) ** 2)
@@ -26,7 +27,12 @@ function lineThrough(points: readonly ChartPoint[]): { readonly slope: number; r
 /** Null if there is no clear trend. */
 export function fullAtMs(sizes: readonly ChartPoint[], quota: number): number | null {
   const known = sizes.filter(({ y }) => !Number.isNaN(y))
-  const points = known.slice(Math.max(0, known.findLastIndex(({ y }, index) => y < (known[index - 1]?.y ?? 0) * LIMITS.shrunkShare)))
+  const points = known.slice(
+    Math.max(
+      0,
+      known.findLastIndex(({ y }, index) => y < (known[index - 1]?.y ?? 0) * LIMITS.shrunkShare),
+    ),
+  )
   const [first, last] = [points[0], points.at(-1)]
   if (!first || !last || points.length < LIMITS.pointsMin || last.x - first.x < LIMITS.spanMsMin) return null
   const { slope, fit } = lineThrough(points)

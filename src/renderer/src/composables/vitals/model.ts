@@ -1,6 +1,13 @@
 /** From observations and recorded samples to values and lines. Pure. */
 import type { SeriesPoints } from '../../../../contract/history'
-import { isUnknown, unknown, vitalOf, type EngineMetricName, type Measured, type NodeObservation } from '../../../../core/observation'
+import {
+  isUnknown,
+  unknown,
+  vitalOf,
+  type EngineMetricName,
+  type Measured,
+  type NodeObservation,
+} from '../../../../core/observation'
 import { pointAt, pointsWithGaps, type ChartPoint } from '../charts/points'
 import type { Row } from './rows'
 
@@ -13,7 +20,8 @@ function shown({ metric }: Row, value: number, atMs: number): number {
 const isOfEngine = (metric: string): metric is EngineMetricName => metric.includes('.')
 
 function figureOf(metric: Row['metric'], said: NodeObservation): Measured<number | bigint> {
-  if (isOfEngine(metric)) return said.metrics?.[metric] ?? unknown(said.reachability === 'ok' ? 'not-reported' : 'unreachable')
+  if (isOfEngine(metric))
+    return said.metrics?.[metric] ?? unknown(said.reachability === 'ok' ? 'not-reported' : 'unreachable')
   return metric === 'rtt-ms' ? said.rttMs : metric === 'storage-bytes' ? said.storage.usedBytes : vitalOf(said, metric)
 }
 
@@ -29,7 +37,10 @@ export function valueOf(row: Row, said: NodeObservation | undefined): Measured<n
   return isUnknown(value) ? value : shown(row, Number(value), said.atMs)
 }
 
-/** The peaks of one member. Gaps are judged by how often the member was asked: a figure that is rarely reported must not become a line. */
+/**
+ * The peaks of one member. Gaps are judged by how often the member was asked: a figure that is rarely reported must not
+ * become a line.
+ */
 export function pointsOf(row: Row, ofMember: readonly SeriesPoints[]): readonly ChartPoint[] {
   const series = ofMember.find(({ key }) => key.metric === row.metric)
   if (series === undefined) return []
@@ -55,6 +66,16 @@ export function wholeLine(row: Row, lines: readonly (readonly ChartPoint[])[]): 
     // Where one line ends and others go on, its last value and the work that they took over would count twice.
     const isHandover = points.some((point) => ends.has(point)) && !points.every((point) => ends.has(point))
     const isHeld = points.length > 0 && points.every((point) => point.x < x)
-    return isHeld || (isHandover && row.whole === 'sum') ? [] : [{ x, y: wholeOf(row, points.map(({ y }) => y)) }]
+    return isHeld || (isHandover && row.whole === 'sum')
+      ? []
+      : [
+          {
+            x,
+            y: wholeOf(
+              row,
+              points.map(({ y }) => y),
+            ),
+          },
+        ]
   })
 }

@@ -33,16 +33,26 @@ export const recentRows = (percentile: Percentile): readonly Row[] => [
 ]
 
 export const DATABASE: Row = { id: 'database', metric: 'storage-bytes', whole: 'highest', issue: 'quota' }
-export const CERTIFICATE: Row = { id: 'certificate', metric: 'certificate-ends-at', whole: 'lowest', issue: 'certificate-expiry' }
-export const COMING_ROWS: readonly Row[] = [DATABASE, CERTIFICATE, { id: 'snapshot', metric: 'snapshot-taken-at', whole: 'highest' }]
+export const CERTIFICATE: Row = {
+  id: 'certificate',
+  metric: 'certificate-ends-at',
+  whole: 'lowest',
+  issue: 'certificate-expiry',
+}
+export const COMING_ROWS: readonly Row[] = [
+  DATABASE,
+  CERTIFICATE,
+  { id: 'snapshot', metric: 'snapshot-taken-at', whole: 'highest' },
+]
 
 export const unitOf = ({ metric, own }: Row) => own?.unit ?? UNITS[metric as keyof typeof UNITS]
 
 /** The rows for the metrics that an engine declares, and those that the console measures itself. */
 export function engineRows(metrics: readonly (EngineMetric | VitalName)[], percentile: Percentile): readonly Row[] {
   const shared = recentRows(percentile)
-  const rowsOf = (each: EngineMetric | VitalName | 'rtt-ms'): readonly Row[] => (typeof each === 'string'
-    ? shared.filter(({ metric }) => metric === each.replace(/p50|p99|sustained/, percentile))
-    : [{ id: each.name, metric: each.name, own: each, whole: each.whole, ...(each.rule && { issue: each.rule }) }])
+  const rowsOf = (each: EngineMetric | VitalName | 'rtt-ms'): readonly Row[] =>
+    typeof each === 'string'
+      ? shared.filter(({ metric }) => metric === each.replace(/p50|p99|sustained/, percentile))
+      : [{ id: each.name, metric: each.name, own: each, whole: each.whole, ...(each.rule && { issue: each.rule }) }]
   return [...new Set([...metrics, 'rtt-ms' as const, 'clock-offset-ms' as const].flatMap(rowsOf))]
 }

@@ -22,18 +22,38 @@ export function useForecast(clusterId: string) {
   const time = useTime()
   const { moment } = useClusterMoment(clusterId)
   const range = useTimeRange(LIMITS.backMs, clusterId)
-  const read = computed<TimeRange>((before) => (before && time.isLive && Math.abs(range.value.toMs - before.toMs) < LIMITS.readEveryMs ? before : range.value))
-  const nearest = computed(() => (moment.value?.observations ?? [])
-    .flatMap(({ nodeId, storage: { usedBytes, quotaBytes } }) => (isUnknown(usedBytes) || isUnknown(quotaBytes) ? [] : [{ nodeId, used: Number(usedBytes), quota: Number(quotaBytes) }]))
-    .sort((one, other) => other.used / other.quota - one.used / one.quota).slice(0, LIMITS.membersMax))
-  const { series } = useSeries(clusterId, shallowRef([DATABASE.metric]), read, () => nearest.value.map(({ nodeId }) => nodeId).sort(), () => LIMITS.pointsMax)
+  const read = computed<TimeRange>((before) =>
+    before && time.isLive && Math.abs(range.value.toMs - before.toMs) < LIMITS.readEveryMs ? before : range.value,
+  )
+  const nearest = computed(() =>
+    (moment.value?.observations ?? [])
+      .flatMap(({ nodeId, storage: { usedBytes, quotaBytes } }) =>
+        isUnknown(usedBytes) || isUnknown(quotaBytes)
+          ? []
+          : [{ nodeId, used: Number(usedBytes), quota: Number(quotaBytes) }],
+      )
+      .sort((one, other) => other.used / other.quota - one.used / one.quota)
+      .slice(0, LIMITS.membersMax),
+  )
+  const { series } = useSeries(
+    clusterId,
+    shallowRef([DATABASE.metric]),
+    read,
+    () => nearest.value.map(({ nodeId }) => nodeId).sort(),
+    () => LIMITS.pointsMax,
+  )
 
   /** Null if no member tells a quota. */
   const forecast = computed(() => {
     const [fullest] = nearest.value
     if (fullest === undefined) return null
-    const sizes = pointsOf(DATABASE, (series.value ?? []).filter(({ key }) => key.nodeId === fullest.nodeId)).filter(({ x }) => x <= time.atMs)
-    const isFull = fullest.used >= fullest.quota || moment.value?.observations.some(({ alarms }) => alarms.some(({ code }) => /^no-?space$/i.test(code))) === true
+    const sizes = pointsOf(
+      DATABASE,
+      (series.value ?? []).filter(({ key }) => key.nodeId === fullest.nodeId),
+    ).filter(({ x }) => x <= time.atMs)
+    const isFull =
+      fullest.used >= fullest.quota ||
+      moment.value?.observations.some(({ alarms }) => alarms.some(({ code }) => /^no-?space$/i.test(code))) === true
     return { ...fullest, isFull, fullAtMs: isFull ? null : fullAtMs(sizes, fullest.quota) }
   })
   const text = computed(() => {

@@ -3,7 +3,10 @@ import { useClusters } from '../clusters/clusters'
 import { useEngines } from '../clusters/useEngines'
 import { engineRows, type Percentile, type Row } from './rows'
 
-/** The rows that the engine of a cluster declares, in its order; null for a managed cluster. Empty until the console has listed its engines. */
+/**
+ * The rows that the engine of a cluster declares, in its order; null for a managed cluster. Empty until the console has
+ * listed its engines.
+ */
 export function useEngineRows(clusterId: string, percentile: () => Percentile): ComputedRef<readonly Row[] | null> {
   const [clusters, engines] = [useClusters(), useEngines()]
   return computed(() => {

@@ -6,27 +6,51 @@ import { pointsOf, wholeLine } from './model'
 import { DATABASE } from './rows'
 
 const HOUR_MS = 3_600_000
-const sizes = (at: (hour: number) => number) => Array.from({ length: 41 }, (_, hour) => ({ x: hour * HOUR_MS, y: at(hour) }))
+const sizes = (at: (hour: number) => number) =>
+  Array.from({ length: 41 }, (_, hour) => ({ x: hour * HOUR_MS, y: at(hour) }))
 
 test('steady growth has a day, counted from the last defragmentation', () => {
-  expect(fullAtMs(sizes((hour) => 100 + hour), 200)).toBeCloseTo(100 * HOUR_MS)
-  expect(fullAtMs(sizes((hour) => (hour < 20 ? 190 : 100 + hour)), 200)).toBeCloseTo(100 * HOUR_MS)
+  expect(
+    fullAtMs(
+      sizes((hour) => 100 + hour),
+      200,
+    ),
+  ).toBeCloseTo(100 * HOUR_MS)
+  expect(
+    fullAtMs(
+      sizes((hour) => (hour < 20 ? 190 : 100 + hour)),
+      200,
+    ),
+  ).toBeCloseTo(100 * HOUR_MS)
 })
 
 test.each<[string, (hour: number) => number]>([
-  ['stands still', () => 100], ['jumped once', (hour) => (hour < 20 ? 50 : 100)], ['has stopped growing', (hour) => 100 + Math.min(hour, 30)],
-  ['shrinks', (hour) => 150 - hour], ['hardly grows', (hour) => 100 + hour / 1_000],
+  ['stands still', () => 100],
+  ['jumped once', (hour) => (hour < 20 ? 50 : 100)],
+  ['has stopped growing', (hour) => 100 + Math.min(hour, 30)],
+  ['shrinks', (hour) => 150 - hour],
+  ['hardly grows', (hour) => 100 + hour / 1_000],
 ])('a database that %s has none', (_, at) => {
   expect(fullAtMs(sizes(at), 200)).toBeNull()
 })
 
 test('a figure that is seldom told has gaps, and so has the line of the whole cluster', () => {
-  const series = (metric: Metric, stepMs: number): SeriesPoints => ({ key: { nodeId: 'n1', metric }, atMs: [0, 60_000], minimum: [1, 2], maximum: [1, 2], last: [1, 2], stepMs })
+  const series = (metric: Metric, stepMs: number): SeriesPoints => ({
+    key: { nodeId: 'n1', metric },
+    atMs: [0, 60_000],
+    minimum: [1, 2],
+    maximum: [1, 2],
+    last: [1, 2],
+    stepMs,
+  })
   const line = pointsOf(DATABASE, [series('storage-bytes', 150_000), series('up', 1_250)])
   expect(wholeLine({ ...DATABASE, whole: 'sum' }, [line, line]).map(({ y }) => y)).toEqual([2, NaN, 4, NaN])
 })
 
 test('the work of a member that died is not counted twice when another takes it over', () => {
-  const lines = [pointsWithGaps([0, 10], [200, 200], 10), pointsWithGaps([0, 10, 20, 30, 40], [0, 0, 200, 200, 200], 10)]
+  const lines = [
+    pointsWithGaps([0, 10], [200, 200], 10),
+    pointsWithGaps([0, 10, 20, 30, 40], [0, 0, 200, 200, 200], 10),
+  ]
   expect(wholeLine({ ...DATABASE, whole: 'sum' }, lines).map(({ y }) => y)).toEqual([200, 200, 200, NaN])
 })

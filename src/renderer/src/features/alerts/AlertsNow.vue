@@ -16,9 +16,20 @@ const ruleWords = useRuleWords()
 const say = useSentence()
 const time = useTime()
 const { rules } = useRules(() => props.clusterId)
-const stateOf = ({ phase, silencedUntilMs }: AlertState): keyof typeof TONES => (silencedUntilMs !== null ? 'silenced' : phase === 'pending' ? phase : 'firing')
-const rows = computed(() => [...Map.groupBy(props.alerts, ({ code }) => code)].map(([code, own]) => ({ code, byState: Map.groupBy(own, stateOf) })))
-const off = computed(() => (rules.value ?? []).filter(({ enabled }) => !enabled).map(({ code }) => ruleWords.title(code)).join(t('incidents.comma')))
+const stateOf = ({ phase, silencedUntilMs }: AlertState): keyof typeof TONES =>
+  silencedUntilMs !== null ? 'silenced' : phase === 'pending' ? phase : 'firing'
+const rows = computed(() =>
+  [...Map.groupBy(props.alerts, ({ code }) => code)].map(([code, own]) => ({
+    code,
+    byState: Map.groupBy(own, stateOf),
+  })),
+)
+const off = computed(() =>
+  (rules.value ?? [])
+    .filter(({ enabled }) => !enabled)
+    .map(({ code }) => ruleWords.title(code))
+    .join(t('incidents.comma')),
+)
 </script>
 
 <template>
@@ -26,7 +37,13 @@ const off = computed(() => (rules.value ?? []).filter(({ enabled }) => !enabled)
     <div class="lines">
       <p v-for="{ code, byState } of rows" :key="code" class="rule">
         <span class="name" :title="ruleWords.hint(code)">{{ ruleWords.title(code) }}</span>
-        <Badge v-for="[state, own] of byState" :key="state" :tone="state === 'firing' && own.some(({ severity }) => severity === 'critical') ? 'lost' : TONES[state]" :title="own.map(({ sentence }) => say(sentence)).join('\n')">{{ own.length }} {{ t(`incidents.alert.${state}`) }}</Badge>
+        <Badge
+          v-for="[state, own] of byState"
+          :key="state"
+          :tone="state === 'firing' && own.some(({ severity }) => severity === 'critical') ? 'lost' : TONES[state]"
+          :title="own.map(({ sentence }) => say(sentence)).join('\n')"
+          >{{ own.length }} {{ t(`incidents.alert.${state}`) }}</Badge
+        >
       </p>
       <p v-if="rows.length === 0" class="faint">{{ t(isLoading ? 'page.loading' : 'incidents.alert.none') }}</p>
       <p v-if="off && time.isLive" class="faint">{{ t('incidents.alert.off', { names: off }) }}</p>
@@ -36,7 +53,16 @@ const off = computed(() => (rules.value ?? []).filter(({ enabled }) => !enabled)
 </template>
 
 <style scoped>
-.lines { display: grid; gap: var(--space-2); }
-.rule { display: flex; align-items: center; gap: var(--space-1); }
-.name { flex: 1; }
+.lines {
+  display: grid;
+  gap: var(--space-2);
+}
+.rule {
+  display: flex;
+  align-items: center;
+  gap: var(--space-1);
+}
+.name {
+  flex: 1;
+}
 </style>

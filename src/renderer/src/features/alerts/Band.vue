@@ -1,5 +1,7 @@
 <script setup lang="ts">
-/** Incidents, silences and maintenance on one axis around the moment shown. A silence that is being written is dashed. */
+/**
+ * Incidents, silences and maintenance on one axis around the moment shown. A silence that is being written is dashed.
+ */
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Incident } from '../../../../contract/incidents'
@@ -20,16 +22,24 @@ const { t, locale } = useI18n()
 const time = useTime()
 const words = useIncidentWords()
 const room = useRoom(useTemplateRef<HTMLElement>('scale'))
-const axis = computed(() => axisAround(time.atMs, [
-  ...props.incidents.map(({ sinceMs, untilMs }) => ({ fromMs: sinceMs, untilMs: Math.min(untilMs ?? Infinity, time.atMs) })), ...props.silences, ...(props.draft ? [props.draft] : []),
-]))
+const axis = computed(() =>
+  axisAround(time.atMs, [
+    ...props.incidents.map(({ sinceMs, untilMs }) => ({
+      fromMs: sinceMs,
+      untilMs: Math.min(untilMs ?? Infinity, time.atMs),
+    })),
+    ...props.silences,
+    ...(props.draft ? [props.draft] : []),
+  ]),
+)
 const spanMs = computed(() => axis.value.toMs - axis.value.fromMs)
 const leftOf = (atMs: number) => ({ left: placeOn(axis.value, atMs, atMs)?.left })
 const ticks = computed(() => {
   const count = Math.max(2, Math.floor(room.value.width / LIMITS.tickRoomPx))
   // Labels keep clear of the word for the moment shown, and of the edge.
   const clearMs = spanMs.value / count / 2
-  return timeTicks(axis.value.fromMs, axis.value.toMs - clearMs / 2, count, new Date(time.atMs).getTimezoneOffset()).filter((atMs) => Math.abs(atMs - time.atMs) > clearMs)
+  return timeTicks(axis.value.fromMs, axis.value.toMs - clearMs / 2, count, new Date(time.atMs).getTimezoneOffset())
+    .filter((atMs) => Math.abs(atMs - time.atMs) > clearMs)
     .map((atMs) => ({ atMs, text: tickText(atMs, tickStepMs(spanMs.value - clearMs / 2, count), locale.value) }))
 })
 
@@ -39,44 +49,122 @@ function barOf({ fromMs, untilMs }: Stretch, what: string, kind: string) {
   if (!place) return []
   // The words stand after a short bar, before a late one, and in a long one.
   const middleMs = axis.value.toMs - spanMs.value / 3
-  const label = untilMs < middleMs ? leftOf(Math.max(fromMs, untilMs)) : fromMs > middleMs ? { left: 0, right: `calc(100% - ${place.left})`, textAlign: 'right' as const } : { left: place.left }
+  const label =
+    untilMs < middleMs
+      ? leftOf(Math.max(fromMs, untilMs))
+      : fromMs > middleMs
+        ? { left: 0, right: `calc(100% - ${place.left})`, textAlign: 'right' as const }
+        : { left: place.left }
   return [{ place, label, text, kind }]
 }
-const lanes = computed(() => (['silences', 'maintenance'] as const).map((kind) => {
-  const isPlanned = kind === 'maintenance'
-  const set = props.silences.filter((each) => isMaintenance(each) === isPlanned).sort((one, other) => other.untilMs - one.untilMs).flatMap((each) => barOf(each, each.reason, kind))
-  const draft = props.draft && props.draft.fromMs > Date.now() === isPlanned ? barOf(props.draft, t('incidents.band.draft'), 'draft') : []
-  return { name: t(isPlanned ? 'incidents.band.maintenance' : 'incidents.views.silences'), bars: [...set.slice(0, LIMITS.barsMax), ...draft], more: set.length - LIMITS.barsMax }
-}))
+const lanes = computed(() =>
+  (['silences', 'maintenance'] as const).map((kind) => {
+    const isPlanned = kind === 'maintenance'
+    const set = props.silences
+      .filter((each) => isMaintenance(each) === isPlanned)
+      .sort((one, other) => other.untilMs - one.untilMs)
+      .flatMap((each) => barOf(each, each.reason, kind))
+    const draft =
+      props.draft && props.draft.fromMs > Date.now() === isPlanned
+        ? barOf(props.draft, t('incidents.band.draft'), 'draft')
+        : []
+    return {
+      name: t(isPlanned ? 'incidents.band.maintenance' : 'incidents.views.silences'),
+      bars: [...set.slice(0, LIMITS.barsMax), ...draft],
+      more: set.length - LIMITS.barsMax,
+    }
+  }),
+)
 </script>
 
 <template>
   <section class="band" :aria-label="t('incidents.band.label')">
     <div ref="scale" class="scale" aria-hidden="true">
       <span v-for="{ atMs, text } of ticks" :key="atMs" :style="leftOf(atMs)"><time>{{ text }}</time></span>
-      <span class="now" :style="leftOf(time.atMs)"><time>{{ t(time.isLive ? 'incidents.band.now' : 'incidents.band.shown') }}</time></span>
+      <span class="now" :style="leftOf(time.atMs)"
+        ><time>{{ t(time.isLive ? 'incidents.band.now' : 'incidents.band.shown') }}</time></span
+      >
     </div>
     <span>{{ t('incidents.title') }}</span>
-    <div class="row"><IncidentSpans :incidents="incidents" :axis="axis" :now-ms="time.atMs" @choose="emit('choose', $event)" /></div>
+    <div class="row">
+      <IncidentSpans :incidents="incidents" :axis="axis" :now-ms="time.atMs" @choose="emit('choose', $event)" />
+    </div>
     <template v-for="lane of lanes" :key="lane.name">
       <span>{{ lane.name }} <template v-if="lane.more > 0">+{{ lane.more }}</template></span>
       <div>
-        <p v-for="(bar, at) of lane.bars" :key="at" class="row"><span class="bar" :class="bar.kind" :style="bar.place" /><span class="label" :style="bar.label">{{ bar.text }}</span></p>
+        <p v-for="(bar, at) of lane.bars" :key="at" class="row">
+          <span class="bar" :class="bar.kind" :style="bar.place" /><span class="label" :style="bar.label">{{
+            bar.text
+          }}</span>
+        </p>
       </div>
     </template>
   </section>
 </template>
 
 <style scoped>
-.band { position: relative; display: grid; grid-template-columns: 96px minmax(0, 1fr); row-gap: var(--space-1); padding: var(--space-2) var(--space-3) 24px; border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); color: var(--text-2); font-size: var(--text-s); line-height: 16px; }
-.scale { position: absolute; inset: var(--space-2) var(--space-3) 22px calc(96px + var(--space-3)); }
-.scale span { position: absolute; inset-block: 0; border-left: 1px solid var(--line); color: var(--text-3); }
-.scale time { position: absolute; top: 100%; translate: -50% 2px; white-space: nowrap; }
-.scale .now { border-color: var(--text-1); color: var(--text-1); font-weight: var(--weight-strong); }
-.row { position: relative; height: 16px; }
-.row + .row { margin-top: 2px; }
-.bar { position: absolute; inset-block: 0; min-width: 3px; border-radius: 3px; background: var(--surface-pressed); }
-.maintenance, .draft { border: 1px solid var(--accent); background: var(--surface-selected); }
-.draft { border-style: dashed; }
-.label { position: absolute; right: 0; padding: 0 6px; overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
+.band {
+  position: relative;
+  display: grid;
+  grid-template-columns: 96px minmax(0, 1fr);
+  row-gap: var(--space-1);
+  padding: var(--space-2) var(--space-3) 24px;
+  border: 1px solid var(--line);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+  color: var(--text-2);
+  font-size: var(--text-s);
+  line-height: 16px;
+}
+.scale {
+  position: absolute;
+  inset: var(--space-2) var(--space-3) 22px calc(96px + var(--space-3));
+}
+.scale span {
+  position: absolute;
+  inset-block: 0;
+  border-left: 1px solid var(--line);
+  color: var(--text-3);
+}
+.scale time {
+  position: absolute;
+  top: 100%;
+  translate: -50% 2px;
+  white-space: nowrap;
+}
+.scale .now {
+  border-color: var(--text-1);
+  color: var(--text-1);
+  font-weight: var(--weight-strong);
+}
+.row {
+  position: relative;
+  height: 16px;
+}
+.row + .row {
+  margin-top: 2px;
+}
+.bar {
+  position: absolute;
+  inset-block: 0;
+  min-width: 3px;
+  border-radius: 3px;
+  background: var(--surface-pressed);
+}
+.maintenance,
+.draft {
+  border: 1px solid var(--accent);
+  background: var(--surface-selected);
+}
+.draft {
+  border-style: dashed;
+}
+.label {
+  position: absolute;
+  right: 0;
+  padding: 0 6px;
+  overflow: hidden;
+  text-overflow: ellipsis;
+  white-space: nowrap;
+}
 </style>

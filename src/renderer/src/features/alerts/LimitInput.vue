@@ -9,12 +9,19 @@ const props = defineProps<{ limit: Limit; label: string; disabled: boolean }>()
 const emit = defineEmits<{ set: [value: number] }>()
 const { t } = useI18n()
 /** It stays while the user types and steps, so that the number does not jump. */
-const scale = computed<ReturnType<typeof scaleOf>>((before) => (before !== undefined && Number.isInteger(props.limit.value / before.size) ? before : scaleOf(props.limit)))
+const scale = computed<ReturnType<typeof scaleOf>>((before) =>
+  before !== undefined && Number.isInteger(props.limit.value / before.size) ? before : scaleOf(props.limit),
+)
 </script>
 
 <template>
   <NumberInput
-    :model-value="Math.round((limit.value / scale.size) * 1000) / 1000" :label="label" :min="0" :max="limit.unit === 'share' ? 100 : undefined"
-    :unit="t(`rules.units.${scale.name}`)" :disabled="disabled" @update:model-value="emit('set', Number(($event * scale.size).toPrecision(15)))"
+    :model-value="Math.round((limit.value / scale.size) * 1000) / 1000"
+    :label="label"
+    :min="0"
+    :max="limit.unit === 'share' ? 100 : undefined"
+    :unit="t(`rules.units.${scale.name}`)"
+    :disabled="disabled"
+    @update:model-value="emit('set', Number(($event * scale.size).toPrecision(15)))"
   />
 </template>

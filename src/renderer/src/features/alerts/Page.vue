@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** The incidents of one cluster at the moment of the time bar, with its silences and rules. `?incident=ID` goes to that card; `&silence` also opens the form for it. */
+/**
+ * The incidents of one cluster at the moment of the time bar, with its silences and rules. `?incident=ID` goes to that
+ * card; `&silence` also opens the form for it.
+ */
 import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter, type LocationQuery } from 'vue-router'
@@ -36,15 +39,28 @@ const { open, past, lone, alerts, hasAlerts, isRead, failure } = useClusterIncid
 const info = computed(() => clusters.byId(props.clusterId))
 const asking = ref<Asking | null>(null)
 const nameOf = (id: string): string => derivation.value?.topology.nodes.find((node) => node.id === id)?.name ?? id
-const silences = computed(() => allSilences.of(props.clusterId).filter(({ createdAtMs }) => createdAtMs <= (time.viewMs ?? Infinity)))
+const silences = computed(() =>
+  allSilences.of(props.clusterId).filter(({ createdAtMs }) => createdAtMs <= (time.viewMs ?? Infinity)),
+)
 
 const view = ref<(typeof VIEWS)[number]>('open')
 const views = computed(() => {
-  const counts = { open: incidents.countOf(props.clusterId), past: 0, silences: silences.value.filter(({ untilMs }) => untilMs > time.atMs).length, rules: 0 }
+  const counts = {
+    open: incidents.countOf(props.clusterId),
+    past: 0,
+    silences: silences.value.filter(({ untilMs }) => untilMs > time.atMs).length,
+    rules: 0,
+  }
   return VIEWS.map((value) => ({ value, text: `${t(`incidents.views.${value}`)} ${counts[value] || ''}`.trim() }))
 })
 /** With little to list, the drawing takes the room below the lists instead of that beside them. */
-const isSparse = computed(() => view.value === 'silences' || (view.value !== 'rules' && past.value.length <= SPARSE_LINES_MAX && (view.value === 'past' || open.value.length + lone.value.length === 0)))
+const isSparse = computed(
+  () =>
+    view.value === 'silences' ||
+    (view.value !== 'rules' &&
+      past.value.length <= SPARSE_LINES_MAX &&
+      (view.value === 'past' || open.value.length + lone.value.length === 0)),
+)
 const chosen = shallowRef<{ readonly id: string } | null>(null)
 function choose(id: string): void {
   view.value = 'open'
@@ -52,7 +68,11 @@ function choose(id: string): void {
 }
 
 /** What the form begins with; null while no silence is being written. */
-const form = shallowRef<{ readonly members?: readonly string[]; readonly rule?: string | null; readonly planned?: boolean } | null>(null)
+const form = shallowRef<{
+  readonly members?: readonly string[]
+  readonly rule?: string | null
+  readonly planned?: boolean
+} | null>(null)
 const draft = shallowRef<{ fromMs: number; untilMs: number } | null>(null)
 let opener: HTMLElement | null = null
 function write(wanted: typeof form.value): void {
@@ -63,14 +83,20 @@ function close(): void {
   form.value = null
   opener?.focus()
 }
-/** Where one rule is all of it, only that rule is offered: a silence for a certificate must not hide that its member dies. */
+/**
+ * Where one rule is all of it, only that rule is offered: a silence for a certificate must not hide that its member
+ * dies.
+ */
 function silence({ clusterId, nodeIds, alertIds, cause }: Incident): void {
   // The members of a store are none of this cluster's.
   if (clusterId !== props.clusterId) return write({})
   const codes = new Set(alerts.value.filter(({ id }) => alertIds.includes(id)).map(({ code }) => code))
   write({ members: nodeIds, rule: codes.size === 1 && codes.has(cause) ? cause : null })
 }
-watch(() => time.isLive, () => (form.value = null))
+watch(
+  () => time.isLive,
+  () => (form.value = null),
+)
 
 function follow({ incident: id, silence: wanted }: LocationQuery): void {
   if (typeof id !== 'string') return
@@ -89,46 +115,131 @@ onScopeDispose(router.afterEach(({ query }) => follow(query)))
     <div class="bar">
       <Segmented v-model="view" :label="t('incidents.title')" :options="views" @update:model-value="chosen = null" />
       <template v-if="time.isLive">
-        <Button size="s" @press="write({})"><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.newSilence') }}</Button>
-        <Button size="s" @press="write({ planned: true })"><template #icon><CalendarClock :size="13" aria-hidden="true" /></template>{{ t('incidents.plan') }}</Button>
+        <Button size="s" @press="write({})"
+          ><template #icon><BellOff :size="13" aria-hidden="true" /></template>{{ t('incidents.newSilence') }}</Button
+        >
+        <Button size="s" @press="write({ planned: true })"
+          ><template #icon><CalendarClock :size="13" aria-hidden="true" /></template>{{ t('incidents.plan') }}</Button
+        >
       </template>
     </div>
     <FailureNotice v-if="failure" :words="tellFailure(failure)" :title="t('incidents.unavailable')" />
-    <Band v-if="view !== 'rules'" :incidents="[...open, ...past]" :silences="silences" :draft="form && draft" @choose="choose($event.id)" />
+    <Band
+      v-if="view !== 'rules'"
+      :incidents="[...open, ...past]"
+      :silences="silences"
+      :draft="form && draft"
+      @choose="choose($event.id)"
+    />
     <div class="columns" :class="[view, { sparse: isSparse }]">
       <div class="column wide">
         <RuleTable v-if="view === 'rules'" :cluster-id="clusterId" />
         <SilenceList v-else-if="view === 'silences'" :cluster-id="clusterId" with-past />
         <Cards
-          v-else-if="isRead || open.length + lone.length > 0" :key="view" v-model:chosen="chosen" :cluster-id="clusterId" :is-read="isRead" :only-past="view === 'past'" :open="open" :lone="lone" :past="past"
-          :alerts="alerts" :name-of="nameOf" @silence="silence" @refill="asking = { kind: 'refill', nodeId: $event }"
+          v-else-if="isRead || open.length + lone.length > 0"
+          :key="view"
+          v-model:chosen="chosen"
+          :cluster-id="clusterId"
+          :is-read="isRead"
+          :only-past="view === 'past'"
+          :open="open"
+          :lone="lone"
+          :past="past"
+          :alerts="alerts"
+          :name-of="nameOf"
+          @silence="silence"
+          @refill="asking = { kind: 'refill', nodeId: $event }"
         />
         <LoadingState v-else-if="!failure" />
       </div>
       <div class="column">
-        <SilenceForm v-if="form" :key="JSON.stringify(form)" :cluster-id="clusterId" v-bind="form" @draft="draft = $event" @close="close" />
+        <SilenceForm
+          v-if="form"
+          :key="JSON.stringify(form)"
+          :cluster-id="clusterId"
+          v-bind="form"
+          @draft="draft = $event"
+          @close="close"
+        />
         <Receivers v-if="view === 'rules'" :cluster-id="clusterId" />
         <template v-else>
           <SilenceList v-if="view !== 'silences'" :cluster-id="clusterId" />
           <AlertsNow v-if="!form && isRead" :cluster-id="clusterId" :alerts="alerts" :is-loading="!hasAlerts" />
-          <ClusterGlance v-if="info && !form && !isSparse" class="glance" :cluster="info" :heading="t('incidents.drawing')" @open="router.push({ name: 'topology', params: { clusterId } })" />
+          <ClusterGlance
+            v-if="info && !form && !isSparse"
+            class="glance"
+            :cluster="info"
+            :heading="t('incidents.drawing')"
+            @open="router.push({ name: 'topology', params: { clusterId } })"
+          />
         </template>
       </div>
     </div>
-    <ClusterGlance v-if="info && isSparse" class="glance" :cluster="info" :heading="t('incidents.drawing')" @open="router.push({ name: 'topology', params: { clusterId } })" />
-    <MemberDialog v-model="asking" :sandbox="sandbox" :cluster="info?.name ?? ''" :critical="info?.critical ?? false" :members="derivation?.topology.nodes ?? []" />
+    <ClusterGlance
+      v-if="info && isSparse"
+      class="glance"
+      :cluster="info"
+      :heading="t('incidents.drawing')"
+      @open="router.push({ name: 'topology', params: { clusterId } })"
+    />
+    <MemberDialog
+      v-model="asking"
+      :sandbox="sandbox"
+      :cluster="info?.name ?? ''"
+      :critical="info?.critical ?? false"
+      :members="derivation?.topology.nodes ?? []"
+    />
   </div>
 </template>
 
 <style scoped>
-.incidents { position: relative; display: flex; flex-direction: column; gap: var(--space-3); min-height: 100%; padding: var(--space-2) var(--space-4) var(--space-3); }
-.bar { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); }
-.bar > :deep(:first-child) { margin-right: auto; }
-.columns { display: flex; flex: 1; flex-wrap: wrap; gap: var(--space-3); }
-.column { display: flex; flex: 1 1 330px; flex-direction: column; gap: var(--space-3); min-width: 0; }
-.column > :last-child { flex-grow: 1; }
-.sparse { flex: none; }
-.incidents .glance { display: grid; flex: 1 0 240px; grid-template: auto minmax(0, 1fr) / minmax(0, 1fr); max-height: 60vh; contain: size; }
-.wide { flex: 6 1 520px; }
-.rules .wide { flex-basis: 860px; }
+.incidents {
+  position: relative;
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+  min-height: 100%;
+  padding: var(--space-2) var(--space-4) var(--space-3);
+}
+.bar {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+}
+.bar > :deep(:first-child) {
+  margin-right: auto;
+}
+.columns {
+  display: flex;
+  flex: 1;
+  flex-wrap: wrap;
+  gap: var(--space-3);
+}
+.column {
+  display: flex;
+  flex: 1 1 330px;
+  flex-direction: column;
+  gap: var(--space-3);
+  min-width: 0;
+}
+.column > :last-child {
+  flex-grow: 1;
+}
+.sparse {
+  flex: none;
+}
+.incidents .glance {
+  display: grid;
+  flex: 1 0 240px;
+  grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
+  max-height: 60vh;
+  contain: size;
+}
+.wide {
+  flex: 6 1 520px;
+}
+.rules .wide {
+  flex-basis: 860px;
+}
 </style>

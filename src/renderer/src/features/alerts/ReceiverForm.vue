@@ -1,5 +1,7 @@
 <script setup lang="ts">
-/** Adds a webhook or a command. Where a command is not allowed from here, it shows the line that adds it in a terminal. */
+/**
+ * Adds a webhook or a command. Where a command is not allowed from here, it shows the line that adds it in a terminal.
+ */
 import { computed, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { commandLine, RECEIVER_LIMITS, type NewReceiver } from '../../../../contract/receivers'
@@ -13,19 +15,37 @@ const [client, system, tellFailure] = [useConsole(), useSystem(), useFailure()]
 const kind = ref<NewReceiver['target']['kind']>('webhook')
 const scope = ref<'cluster' | 'all'>('all')
 const [url, program, words] = [ref(''), ref(''), ref('')]
-const kinds = computed(() => (['webhook', 'command'] as const).map((value) => ({ value, text: t(`receivers.kinds.${value}`) })))
-const scopes = computed(() => (['all', 'cluster'] as const).map((value) => ({ value, text: t(`rules.scopes.${value}`) })))
+const kinds = computed(() =>
+  (['webhook', 'command'] as const).map((value) => ({ value, text: t(`receivers.kinds.${value}`) })),
+)
+const scopes = computed(() =>
+  (['all', 'cluster'] as const).map((value) => ({ value, text: t(`rules.scopes.${value}`) })),
+)
 const command = computed(() => [program.value.trim(), ...words.value.split('\n').filter((word) => word !== '')])
-const terminalLine = computed(() => commandLine([
-  'quorate', 'alerts', 'receivers', 'add', ...(system.status ? ['--data', system.status.dataDirectory] : []), ...(scope.value === 'all' ? [] : ['--cluster', props.clusterId]), '--', ...command.value,
-]))
+const terminalLine = computed(() =>
+  commandLine([
+    'quorate',
+    'alerts',
+    'receivers',
+    'add',
+    ...(system.status ? ['--data', system.status.dataDirectory] : []),
+    ...(scope.value === 'all' ? [] : ['--cluster', props.clusterId]),
+    '--',
+    ...command.value,
+  ]),
+)
 
 const triedKind = shallowRef(kind.value)
-const { run, busy, failure } = useRequest((signal, wanted: NewReceiver) => client.call('receivers.add', wanted, { signal, timeoutMs: RECEIVER_LIMITS.consentTimeoutMs }))
+const { run, busy, failure } = useRequest((signal, wanted: NewReceiver) =>
+  client.call('receivers.add', wanted, { signal, timeoutMs: RECEIVER_LIMITS.consentTimeoutMs }),
+)
 async function add(): Promise<void> {
   if (busy.value) return
   triedKind.value = kind.value
-  const target = kind.value === 'webhook' ? { kind: kind.value, url: url.value.trim() } : { kind: kind.value, command: command.value }
+  const target =
+    kind.value === 'webhook'
+      ? { kind: kind.value, url: url.value.trim() }
+      : { kind: kind.value, command: command.value }
   const added = await run({ clusterId: scope.value === 'all' ? null : props.clusterId, target })
   if (added?.ok) for (const field of [url, program, words]) field.value = ''
 }
@@ -37,11 +57,17 @@ async function add(): Promise<void> {
       <Segmented v-model="kind" :label="t('receivers.kind')" :options="kinds" />
       <Select v-model="scope" :label="t('receivers.scope')" :options="scopes" />
     </div>
-    <Field v-if="kind === 'webhook'" :label="t('receivers.url')" :hint="t(system.status?.secretStore === 'system' ? 'receivers.sealed' : 'receivers.unsealed')">
+    <Field
+      v-if="kind === 'webhook'"
+      :label="t('receivers.url')"
+      :hint="t(system.status?.secretStore === 'system' ? 'receivers.sealed' : 'receivers.unsealed')"
+    >
       <TextInput v-model="url" mono placeholder="https://" :maxlength="RECEIVER_LIMITS.urlCharactersMax" />
     </Field>
     <template v-else>
-      <Field :label="t('receivers.program')" :hint="t('receivers.programHint')"><TextInput v-model="program" mono placeholder="/usr/local/bin/page" /></Field>
+      <Field :label="t('receivers.program')" :hint="t('receivers.programHint')"
+        ><TextInput v-model="program" mono placeholder="/usr/local/bin/page"
+      /></Field>
       <Field :label="t('receivers.words')"><TextInput v-model="words" mono :rows="2" /></Field>
     </template>
     <template v-if="failure && triedKind === kind">
@@ -57,7 +83,25 @@ async function add(): Promise<void> {
 </template>
 
 <style scoped>
-form { display: flex; flex-direction: column; gap: var(--space-3); }
-.line { display: grid; grid-template-columns: auto minmax(0, 1fr); align-items: center; gap: var(--space-2); }
-.terminal { display: grid; justify-items: start; gap: var(--space-1); padding: var(--space-2); border-radius: var(--radius-m); background: var(--surface-1); font-size: var(--text-s); overflow-wrap: anywhere; }
+form {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+}
+.line {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr);
+  align-items: center;
+  gap: var(--space-2);
+}
+.terminal {
+  display: grid;
+  justify-items: start;
+  gap: var(--space-1);
+  padding: var(--space-2);
+  border-radius: var(--radius-m);
+  background: var(--surface-1);
+  font-size: var(--text-s);
+  overflow-wrap: anywhere;
+}
 </style>

@@ -13,12 +13,19 @@ const { t } = useI18n()
 const [client, format, toasts] = [useConsole(), useFormat(), useToasts()]
 const all = shallowRef<readonly Receiver[] | null>(null)
 useStream('receivers.watch', {}, (receivers) => (all.value = receivers))
-const own = computed(() => (all.value ?? []).filter(({ clusterId }) => clusterId === null || clusterId === props.clusterId))
+const own = computed(() =>
+  (all.value ?? []).filter(({ clusterId }) => clusterId === null || clusterId === props.clusterId),
+)
 
-const factsOf = ({ clusterId, waiting, givenUp, failure }: Receiver): string => [
-  t(`rules.scopes.${clusterId === null ? 'all' : 'cluster'}`), waiting > 0 && t('receivers.waiting', { n: waiting }),
-  failure?.retryAtMs && t('receivers.retry', { when: format.value.when(failure.retryAtMs) }), givenUp > 0 && t('receivers.givenUp', { n: givenUp }),
-].filter(Boolean).join(' · ')
+const factsOf = ({ clusterId, waiting, givenUp, failure }: Receiver): string =>
+  [
+    t(`rules.scopes.${clusterId === null ? 'all' : 'cluster'}`),
+    waiting > 0 && t('receivers.waiting', { n: waiting }),
+    failure?.retryAtMs && t('receivers.retry', { when: format.value.when(failure.retryAtMs) }),
+    givenUp > 0 && t('receivers.givenUp', { n: givenUp }),
+  ]
+    .filter(Boolean)
+    .join(' · ')
 
 const busy = reactive(new Set<string>())
 async function act(action: 'test' | 'remove', receiverId: string): Promise<void> {
@@ -36,14 +43,33 @@ async function act(action: 'test' | 'remove', receiverId: string): Promise<void>
     <p v-else-if="own.length === 0" class="faint none">{{ t('receivers.none') }}</p>
     <ul v-else>
       <li v-for="receiver of own" :key="receiver.id">
-        <component :is="receiver.kind === 'webhook' ? Webhook : SquareTerminal" :size="15" role="img" :aria-label="t(`receivers.kinds.${receiver.kind}`)" />
+        <component
+          :is="receiver.kind === 'webhook' ? Webhook : SquareTerminal"
+          :size="15"
+          role="img"
+          :aria-label="t(`receivers.kinds.${receiver.kind}`)"
+        />
         <code>{{ receiver.name }}</code>
-        <Button size="s" :busy="busy.has(receiver.id)" :aria-label="`${t('receivers.test')}: ${receiver.name}`" @press="act('test', receiver.id)">{{ t('receivers.test') }}</Button>
-        <IconButton size="s" :label="`${t('receivers.remove')}: ${receiver.name}`" @press="act('remove', receiver.id)"><Trash2 :size="14" aria-hidden="true" /></IconButton>
+        <Button
+          size="s"
+          :busy="busy.has(receiver.id)"
+          :aria-label="`${t('receivers.test')}: ${receiver.name}`"
+          @press="act('test', receiver.id)"
+          >{{ t('receivers.test') }}</Button
+        >
+        <IconButton size="s" :label="`${t('receivers.remove')}: ${receiver.name}`" @press="act('remove', receiver.id)"
+          ><Trash2 :size="14" aria-hidden="true"
+        /></IconButton>
         <div class="state">
           <p role="status">
-            <template v-if="receiver.failure"><Badge tone="lost">{{ t('receivers.failedAt', { when: format.when(receiver.failure.atMs) }) }}</Badge> <span lang="en">{{ receiver.failure.reason }}</span></template>
-            <Badge v-else-if="receiver.deliveredAtMs !== null" tone="ok">{{ t('receivers.deliveredAt', { when: format.when(receiver.deliveredAtMs) }) }}</Badge>
+            <template v-if="receiver.failure"
+              ><Badge tone="lost">{{
+                t('receivers.failedAt', { when: format.when(receiver.failure.atMs) })
+              }}</Badge> <span lang="en">{{ receiver.failure.reason }}</span></template
+            >
+            <Badge v-else-if="receiver.deliveredAtMs !== null" tone="ok">{{
+              t('receivers.deliveredAt', { when: format.when(receiver.deliveredAtMs) })
+            }}</Badge>
           </p>
           <small>{{ factsOf(receiver) }}</small>
         </div>
@@ -54,8 +80,26 @@ async function act(action: 'test' | 'remove', receiverId: string): Promise<void>
 </template>
 
 <style scoped>
-ul { margin: 0; padding: 0; list-style: none; }
-li, .none { margin-bottom: var(--space-3); padding-bottom: var(--space-3); border-bottom: 1px solid var(--line); }
-li { display: grid; grid-template-columns: auto 1fr auto auto; align-items: center; gap: 2px var(--space-2); overflow-wrap: anywhere; }
-.state { grid-column: 2 / -1; font-size: var(--text-s); }
+ul {
+  margin: 0;
+  padding: 0;
+  list-style: none;
+}
+li,
+.none {
+  margin-bottom: var(--space-3);
+  padding-bottom: var(--space-3);
+  border-bottom: 1px solid var(--line);
+}
+li {
+  display: grid;
+  grid-template-columns: auto 1fr auto auto;
+  align-items: center;
+  gap: 2px var(--space-2);
+  overflow-wrap: anywhere;
+}
+.state {
+  grid-column: 2 / -1;
+  font-size: var(--text-s);
+}
 </style>

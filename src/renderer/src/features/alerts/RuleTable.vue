@@ -19,19 +19,31 @@ const DURATIONS = ['pendingForMs', 'resolveAfterMs'] as const
 
 const scope = ref<'cluster' | 'all'>('cluster')
 const { rules, set, failure, change, reset, useSet } = useRules(() => (scope.value === 'all' ? null : props.clusterId))
-const scopes = computed(() => (['cluster', 'all'] as const).map((value) => ({ value, text: t(`rules.scopes.${value}`) })))
-const sets = computed(() => (['none', ...RULE_SET_NAMES] as const).map((value) => ({ value, text: t(`rules.sets.${value}`) })))
+const scopes = computed(() =>
+  (['cluster', 'all'] as const).map((value) => ({ value, text: t(`rules.scopes.${value}`) })),
+)
+const sets = computed(() =>
+  (['none', ...RULE_SET_NAMES] as const).map((value) => ({ value, text: t(`rules.sets.${value}`) })),
+)
 const disabled = computed(() => !time.isLive)
 
-const labelOf = ({ code }: AlertRule, column: string): string => `${ruleWords.title(code)}: ${t(`rules.columns.${column}`)}`
+const labelOf = ({ code }: AlertRule, column: string): string =>
+  `${ruleWords.title(code)}: ${t(`rules.columns.${column}`)}`
 </script>
 
 <template>
   <Panel :heading="t('rules.title')">
     <template #tools><Segmented v-model="scope" :label="t('rules.scope')" :options="scopes" /></template>
     <div class="sets">
-      <Segmented v-if="scope === 'cluster'" :model-value="set ?? 'none'" :label="t('rules.set')" :options="sets" :disabled="disabled" @update:model-value="useSet(clusterId, $event === 'none' ? null : $event)" />
-      <small>{{ t(`rules.hints.${disabled ? 'past' : scope === 'all' ? 'all' : set ?? 'none'}`) }}</small>
+      <Segmented
+        v-if="scope === 'cluster'"
+        :model-value="set ?? 'none'"
+        :label="t('rules.set')"
+        :options="sets"
+        :disabled="disabled"
+        @update:model-value="useSet(clusterId, $event === 'none' ? null : $event)"
+      />
+      <small>{{ t(`rules.hints.${disabled ? 'past' : scope === 'all' ? 'all' : (set ?? 'none')}`) }}</small>
     </div>
     <FailureNotice v-if="failure" :words="tellFailure(failure)" :title="t('rules.unavailable')" />
     <LoadingState v-else-if="rules === null" />
@@ -39,26 +51,66 @@ const labelOf = ({ code }: AlertRule, column: string): string => `${ruleWords.ti
       <table :aria-label="t('rules.title')">
         <thead>
           <tr>
-            <th v-for="column of ['condition', 'enabled', 'limit', ...DURATIONS, 'notify']" :key="column" scope="col">{{ t(`rules.columns.${column}`) }}</th>
+            <th v-for="column of ['condition', 'enabled', 'limit', ...DURATIONS, 'notify']" :key="column" scope="col">
+              {{ t(`rules.columns.${column}`) }}
+            </th>
             <th scope="col"><span class="visually-hidden">{{ t('rules.columns.reset') }}</span></th>
           </tr>
         </thead>
         <tbody>
           <tr v-for="rule of rules" :key="rule.code" :class="{ off: !rule.enabled }">
-            <th scope="row">{{ ruleWords.title(rule.code) }}<small>{{ ruleWords.hint(rule.code) }} <template v-if="rule.source">{{ t('rules.source', { source: rule.source }) }}</template></small></th>
-            <td><Switch :model-value="rule.enabled" :label="labelOf(rule, 'enabled')" :disabled="disabled" @update:model-value="change(rule.code, { enabled: $event })" /></td>
+            <th scope="row">
+              {{ ruleWords.title(rule.code)
+              }}<small
+                >{{ ruleWords.hint(rule.code) }}
+                <template v-if="rule.source">{{ t('rules.source', { source: rule.source }) }}</template></small
+              >
+            </th>
+            <td>
+              <Switch
+                :model-value="rule.enabled"
+                :label="labelOf(rule, 'enabled')"
+                :disabled="disabled"
+                @update:model-value="change(rule.code, { enabled: $event })"
+              />
+            </td>
             <td class="limit">
-              <LimitInput v-if="rule.limit" :limit="rule.limit" :label="labelOf(rule, 'limit')" :disabled="disabled" @set="change(rule.code, { limit: $event })" />
+              <LimitInput
+                v-if="rule.limit"
+                :limit="rule.limit"
+                :label="labelOf(rule, 'limit')"
+                :disabled="disabled"
+                @set="change(rule.code, { limit: $event })"
+              />
             </td>
             <td v-for="field of DURATIONS" :key="field" class="duration">
               <NumberInput
-                :model-value="rule[field] / 1000" :label="labelOf(rule, field)" :min="0" :max="DURATION_SECONDS_MAX" :unit="t('ui.units.s')" :disabled="disabled"
+                :model-value="rule[field] / 1000"
+                :label="labelOf(rule, field)"
+                :min="0"
+                :max="DURATION_SECONDS_MAX"
+                :unit="t('ui.units.s')"
+                :disabled="disabled"
                 @update:model-value="change(rule.code, { [field]: Math.round($event * 1000) })"
               />
             </td>
-            <td><Switch :model-value="rule.notify" :label="labelOf(rule, 'notify')" :disabled="disabled" @update:model-value="change(rule.code, { notify: $event })" /></td>
+            <td>
+              <Switch
+                :model-value="rule.notify"
+                :label="labelOf(rule, 'notify')"
+                :disabled="disabled"
+                @update:model-value="change(rule.code, { notify: $event })"
+              />
+            </td>
             <td class="reset">
-              <IconButton v-if="rule.isChanged" size="s" :label="labelOf(rule, 'reset')" :disabled="disabled" @press="reset(rule.code)"><Undo2 :size="14" aria-hidden="true" /></IconButton>
+              <IconButton
+                v-if="rule.isChanged"
+                size="s"
+                :label="labelOf(rule, 'reset')"
+                :disabled="disabled"
+                @press="reset(rule.code)"
+                ><Undo2 :size="14" aria-hidden="true"
+              /></IconButton>
             </td>
           </tr>
         </tbody>
@@ -68,16 +120,52 @@ const labelOf = ({ code }: AlertRule, column: string): string => `${ruleWords.ti
 </template>
 
 <style scoped>
-.sets { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-1) var(--space-3); min-height: 28px; margin-bottom: var(--space-2); }
-.scroll { position: relative; overflow-x: auto; }
-table { width: 100%; }
-th, td { padding: var(--space-1) var(--space-3) var(--space-1) 0; text-align: left; vertical-align: middle; }
-tbody tr { border-top: 1px solid var(--line); }
-thead th { white-space: nowrap; }
-tbody th { width: 100%; min-width: 180px; font-weight: var(--weight-medium); }
-th small { display: block; }
-.limit > * { width: 168px; }
-.duration > * { width: 120px; }
-.reset { min-width: 28px; padding-right: 0; }
-.off th { color: var(--text-3); }
+.sets {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-1) var(--space-3);
+  min-height: 28px;
+  margin-bottom: var(--space-2);
+}
+.scroll {
+  position: relative;
+  overflow-x: auto;
+}
+table {
+  width: 100%;
+}
+th,
+td {
+  padding: var(--space-1) var(--space-3) var(--space-1) 0;
+  text-align: left;
+  vertical-align: middle;
+}
+tbody tr {
+  border-top: 1px solid var(--line);
+}
+thead th {
+  white-space: nowrap;
+}
+tbody th {
+  width: 100%;
+  min-width: 180px;
+  font-weight: var(--weight-medium);
+}
+th small {
+  display: block;
+}
+.limit > * {
+  width: 168px;
+}
+.duration > * {
+  width: 120px;
+}
+.reset {
+  min-width: 28px;
+  padding-right: 0;
+}
+.off th {
+  color: var(--text-3);
+}
 </style>

@@ -1,44 +1,91 @@
 <script setup lang="ts">
-/** Writes a silence, or with `planned` a maintenance window, and says beforehand what it quiets and what still rings. `replaces` edits one. */
+/**
+ * Writes a silence, or with `planned` a maintenance window, and says beforehand what it quiets and what still rings.
+ * `replaces` edits one.
+ */
 import { computed, onMounted, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff, X } from 'lucide-vue-next'
-import { isInForce, quietUntilMs, SILENCE_LIMITS, type NewSilence, type Silence, type SilenceScope as Scope } from '../../../../contract/silences'
+import {
+  isInForce,
+  quietUntilMs,
+  SILENCE_LIMITS,
+  type NewSilence,
+  type Silence,
+  type SilenceScope as Scope,
+} from '../../../../contract/silences'
 import { useAlerts, useFailure, useFormat, useRequest, useSentence, useSilences, useTime } from '../../composables'
 import { Button, FailureNotice, Field, IconButton, Panel, Segmented, TextInput } from '../../ui'
 import { flawOf, fullHourAfter, HOUR_MS, inputOf, morningAfter, shortTime, stillRinging } from './silence-draft'
 import SilenceScope from './SilenceScope.vue'
 
-const props = defineProps<{ clusterId: string; members?: readonly string[]; rule?: string | null; planned?: boolean; replaces?: Silence }>()
+const props = defineProps<{
+  clusterId: string
+  members?: readonly string[]
+  rule?: string | null
+  planned?: boolean
+  replaces?: Silence
+}>()
 const emit = defineEmits<{ draft: [span: { fromMs: number; untilMs: number }]; close: [] }>()
 const { t, locale } = useI18n()
-const [time, alerts, silences, format, say, tellFailure] = [useTime(), useAlerts(), useSilences(), useFormat(), useSentence(), useFailure()]
+const [time, alerts, silences, format, say, tellFailure] = [
+  useTime(),
+  useAlerts(),
+  useSilences(),
+  useFormat(),
+  useSentence(),
+  useFailure(),
+]
 const RINGING_SHOWN_MAX = 3
 
-const scope = shallowRef<Scope>(props.replaces ?? { clusterId: props.clusterId, members: props.members ?? [], rule: props.rule ?? null })
+const scope = shallowRef<Scope>(
+  props.replaces ?? { clusterId: props.clusterId, members: props.members ?? [], rule: props.rule ?? null },
+)
 const reason = ref(props.replaces?.reason ?? '')
 const from = ref(inputOf(props.replaces?.fromMs ?? fullHourAfter(time.nowMs)))
 const until = ref(inputOf(props.replaces?.untilMs ?? fullHourAfter(time.nowMs) + HOUR_MS))
 const end = ref<number | 'morning' | 'chosen'>(props.replaces ? 'chosen' : HOUR_MS)
 
 const fromMs = computed(() => Math.max(time.nowMs, props.planned ? Date.parse(from.value) : 0))
-const untilMs = computed(() => (end.value === 'chosen' ? Date.parse(until.value) : end.value === 'morning' ? morningAfter(fromMs.value) : fromMs.value + end.value))
+const untilMs = computed(() =>
+  end.value === 'chosen'
+    ? Date.parse(until.value)
+    : end.value === 'morning'
+      ? morningAfter(fromMs.value)
+      : fromMs.value + end.value,
+)
 const flaw = computed(() => flawOf(fromMs.value, untilMs.value, time.nowMs))
-watch([fromMs, untilMs], () => { if (flaw.value === null) emit('draft', { fromMs: fromMs.value, untilMs: untilMs.value }) }, { immediate: true })
+watch(
+  [fromMs, untilMs],
+  () => {
+    if (flaw.value === null) emit('draft', { fromMs: fromMs.value, untilMs: untilMs.value })
+  },
+  { immediate: true },
+)
 
 const at = (atMs: number): string => shortTime(atMs, time.nowMs, locale.value)
 const ends = computed(() => [
   ...[HOUR_MS, 4 * HOUR_MS].map((value) => ({ value, text: format.value.span(value) })),
-  { value: 'morning' as const, text: '08:00' }, { value: 'chosen' as const, text: t('silences.choose') },
+  { value: 'morning' as const, text: '08:00' },
+  { value: 'chosen' as const, text: t('silences.choose') },
 ])
 const heading = computed(() => t(props.planned ? 'silences.maintenance' : 'silences.silence'))
-const action = computed(() => (flaw.value === null ? t(props.planned ? 'silences.plan' : 'silences.set', { from: at(fromMs.value), until: at(untilMs.value) }) : heading.value))
+const action = computed(() =>
+  flaw.value === null
+    ? t(props.planned ? 'silences.plan' : 'silences.set', { from: at(fromMs.value), until: at(untilMs.value) })
+    : heading.value,
+)
 
 /** What would ring without this silence. */
 const firing = computed(() => {
   const others = (silences.all ?? []).filter((each) => each.id !== props.replaces?.id && isInForce(each, time.nowMs))
   const open = props.planned ? [] : (alerts.active ?? [])
-  return open.filter((alert) => alert.phase === 'firing' && alert.clusterId === (scope.value.clusterId ?? alert.clusterId) && quietUntilMs(others, alert) === null)
+  return open.filter(
+    (alert) =>
+      alert.phase === 'firing' &&
+      alert.clusterId === (scope.value.clusterId ?? alert.clusterId) &&
+      quietUntilMs(others, alert) === null,
+  )
 })
 const ringing = computed(() => stillRinging(scope.value, firing.value))
 const reach = computed(() => (scope.value.rule !== null ? 'rule' : scope.value.members.length > 0 ? 'members' : 'all'))
@@ -56,8 +103,13 @@ async function set(): Promise<void> {
   if (reason.value.trim() === '') return reasonInput.value?.focus()
   if (flaw.value !== null || busy.value) return
   const added = await run({
-    clusterId: scope.value.clusterId, members: [...scope.value.members], rule: scope.value.rule, reason: reason.value,
-    fromMs: props.planned ? Math.round(fromMs.value) : null, untilMs: Math.round(untilMs.value), ...(props.replaces && { replaces: props.replaces.id }),
+    clusterId: scope.value.clusterId,
+    members: [...scope.value.members],
+    rule: scope.value.rule,
+    reason: reason.value,
+    fromMs: props.planned ? Math.round(fromMs.value) : null,
+    untilMs: Math.round(untilMs.value),
+    ...(props.replaces && { replaces: props.replaces.id }),
   })
   if (added?.ok) emit('close')
 }
@@ -73,7 +125,10 @@ function onKey(event: KeyboardEvent): void {
 
 <template>
   <Panel :heading="heading" @keydown="onKey">
-    <template #tools><IconButton size="s" :label="t('silences.close')" keys="Escape" @press="emit('close')"><X :size="14" aria-hidden="true" /></IconButton></template>
+    <template #tools
+      ><IconButton size="s" :label="t('silences.close')" keys="Escape" @press="emit('close')"
+        ><X :size="14" aria-hidden="true" /></IconButton
+    ></template>
     <form ref="form" novalidate @submit.prevent="set">
       <fieldset>
         <legend>{{ t('silences.what') }}</legend>
@@ -84,20 +139,40 @@ function onKey(event: KeyboardEvent): void {
         <legend>{{ t('silences.until') }}</legend>
         <div class="line">
           <Segmented v-model="end" :label="t('silences.until')" :options="ends" />
-          <small v-if="flaw === null && typeof end !== 'number'">{{ t('silences.lasts', { span: format.span(untilMs - fromMs) }) }}</small>
+          <small v-if="flaw === null && typeof end !== 'number'">{{
+            t('silences.lasts', { span: format.span(untilMs - fromMs) })
+          }}</small>
           <TextInput v-if="end === 'chosen'" v-model="until" type="datetime-local" :label="t('silences.endsAt')" />
           <p v-if="flaw" class="flaw" role="alert">{{ t(`silences.flaws.${flaw}`) }}</p>
         </div>
       </fieldset>
-      <Field :label="t('silences.reason')" required :error="wasTried && reason.trim() === '' ? t('silences.flaws.reason') : null">
-        <TextInput ref="reasonInput" v-model="reason" :maxlength="SILENCE_LIMITS.reasonCharactersMax" :placeholder="t('silences.reasonPlaceholder')" />
+      <Field
+        :label="t('silences.reason')"
+        required
+        :error="wasTried && reason.trim() === '' ? t('silences.flaws.reason') : null"
+      >
+        <TextInput
+          ref="reasonInput"
+          v-model="reason"
+          :maxlength="SILENCE_LIMITS.reasonCharactersMax"
+          :placeholder="t('silences.reasonPlaceholder')"
+        />
       </Field>
       <div class="effect" role="status">
         <BellOff :size="14" aria-hidden="true" />
         <div>
-          <p><strong v-if="firing.length > 0">{{ t('silences.quiets', { count: firing.length - ringing.length, n: firing.length }, firing.length) }}</strong> {{ t(`silences.reach.${reach}`) }}</p>
-          <p v-for="alert of ringing.slice(0, RINGING_SHOWN_MAX)" :key="alert.id">{{ t('silences.rings', { what: say(alert.sentence) }) }}</p>
-          <p v-if="ringing.length > RINGING_SHOWN_MAX">{{ t('silences.more', { n: ringing.length - RINGING_SHOWN_MAX }) }}</p>
+          <p>
+            <strong v-if="firing.length > 0">{{
+              t('silences.quiets', { count: firing.length - ringing.length, n: firing.length }, firing.length)
+            }}</strong>
+            {{ t(`silences.reach.${reach}`) }}
+          </p>
+          <p v-for="alert of ringing.slice(0, RINGING_SHOWN_MAX)" :key="alert.id">
+            {{ t('silences.rings', { what: say(alert.sentence) }) }}
+          </p>
+          <p v-if="ringing.length > RINGING_SHOWN_MAX">
+            {{ t('silences.more', { n: ringing.length - RINGING_SHOWN_MAX }) }}
+          </p>
         </div>
       </div>
       <FailureNotice v-if="failure" :words="tellFailure(failure)" :title="t('silences.notSet')" />
@@ -110,12 +185,49 @@ function onKey(event: KeyboardEvent): void {
 </template>
 
 <style scoped>
-form { display: flex; flex-direction: column; gap: var(--space-3); }
-fieldset { min-width: 0; margin: 0; padding: 0; border: 0; }
-legend { margin-bottom: var(--space-1); padding: 0; font-weight: var(--weight-medium); }
-.line { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); }
-.flaw { font-size: var(--text-s); color: var(--state-lost); }
-.effect { display: grid; grid-template-columns: auto 1fr; gap: var(--space-2); padding: var(--space-2); border-radius: var(--radius-m); background: var(--surface-1); font-size: var(--text-s); color: var(--text-2); overflow-wrap: anywhere; }
-.effect svg, .effect p + p { margin-top: 2px; }
-strong { color: var(--text-1); font-weight: var(--weight-strong); }
+form {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+}
+fieldset {
+  min-width: 0;
+  margin: 0;
+  padding: 0;
+  border: 0;
+}
+legend {
+  margin-bottom: var(--space-1);
+  padding: 0;
+  font-weight: var(--weight-medium);
+}
+.line {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+}
+.flaw {
+  font-size: var(--text-s);
+  color: var(--state-lost);
+}
+.effect {
+  display: grid;
+  grid-template-columns: auto 1fr;
+  gap: var(--space-2);
+  padding: var(--space-2);
+  border-radius: var(--radius-m);
+  background: var(--surface-1);
+  font-size: var(--text-s);
+  color: var(--text-2);
+  overflow-wrap: anywhere;
+}
+.effect svg,
+.effect p + p {
+  margin-top: 2px;
+}
+strong {
+  color: var(--text-1);
+  font-weight: var(--weight-strong);
+}
 </style>

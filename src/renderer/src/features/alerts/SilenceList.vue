@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** The silences of a cluster that are in force or planned at the moment of the time bar. `withPast` adds those that are over, and what each quiets now. */
+/**
+ * The silences of a cluster that are in force or planned at the moment of the time bar. `withPast` adds those that are
+ * over, and what each quiets now.
+ */
 import { computed, nextTick, shallowRef, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { BellOff } from 'lucide-vue-next'
@@ -18,21 +21,32 @@ const derivation = useDerivation(() => props.clusterId)
 const edited = shallowRef<string | null>(null)
 const list = useTemplateRef<HTMLElement>('list')
 
-const nameOf = (member: string): string => derivation.value?.topology.nodes.find(({ id }) => id === member)?.name ?? member
+const nameOf = (member: string): string =>
+  derivation.value?.topology.nodes.find(({ id }) => id === member)?.name ?? member
 function rowOf(silence: Silence, isOver: boolean) {
   const { clusterId, members, rule, fromMs, untilMs } = silence
   const isPlanned = isMaintenance(silence) && fromMs > time.atMs
-  const times = { from: shortTime(fromMs, time.nowMs, locale.value), until: shortTime(untilMs, time.nowMs, locale.value) }
+  const times = {
+    from: shortTime(fromMs, time.nowMs, locale.value),
+    until: shortTime(untilMs, time.nowMs, locale.value),
+  }
   const facts = [
-    t(`silences.times.${isOver ? 'over' : isMaintenance(silence) ? 'maintenance' : 'inForce'}`, times), clusterId === null && t('silences.allClusters'),
-    members.map(nameOf).join(', ') || t('silences.allMembers'), rule === null ? t('silences.allRules') : ruleWords.title(rule),
+    t(`silences.times.${isOver ? 'over' : isMaintenance(silence) ? 'maintenance' : 'inForce'}`, times),
+    clusterId === null && t('silences.allClusters'),
+    members.map(nameOf).join(', ') || t('silences.allMembers'),
+    rule === null ? t('silences.allRules') : ruleWords.title(rule),
   ]
   const open = props.withPast && time.isLive && !isOver && !isPlanned ? (alerts.active ?? []) : []
-  const quiet = open.filter((alert) => alert.phase === 'firing' && alert.clusterId === props.clusterId && quietUntilMs([silence], alert) !== null)
+  const quiet = open.filter(
+    (alert) =>
+      alert.phase === 'firing' && alert.clusterId === props.clusterId && quietUntilMs([silence], alert) !== null,
+  )
   return { silence, isPlanned, isOver, quiet, facts: facts.filter(Boolean).join(' · ') }
 }
 const rows = computed(() => {
-  const standing = silences.standing(props.clusterId, time.atMs).filter(({ createdAtMs }) => createdAtMs <= (time.viewMs ?? Infinity))
+  const standing = silences
+    .standing(props.clusterId, time.atMs)
+    .filter(({ createdAtMs }) => createdAtMs <= (time.viewMs ?? Infinity))
   const over = props.withPast ? silences.of(props.clusterId).filter(({ untilMs }) => untilMs <= time.atMs) : []
   return [...standing.map((each) => rowOf(each, false)), ...over.map((each) => rowOf(each, true))]
 })
@@ -54,11 +68,23 @@ async function end(silenceId: string): Promise<void> {
   <Panel :heading="t(withPast ? 'silences.all' : 'silences.standing')">
     <div ref="list" tabindex="-1">
       <LoadingState v-if="silences.all === null" />
-      <EmptyState v-else-if="rows.length === 0 && withPast" :icon="BellOff" :title="t('silences.none')" :text="t('silences.noneHint')" />
+      <EmptyState
+        v-else-if="rows.length === 0 && withPast"
+        :icon="BellOff"
+        :title="t('silences.none')"
+        :text="t('silences.noneHint')"
+      />
       <p v-else-if="rows.length === 0" class="faint">{{ t('silences.none') }}</p>
       <ul v-else>
         <li v-for="{ silence, isPlanned, isOver, quiet, facts } of rows" :key="silence.id">
-          <SilenceForm v-if="edited === silence.id" class="form" :cluster-id="clusterId" :replaces="silence" :planned="isPlanned" @close="backToList" />
+          <SilenceForm
+            v-if="edited === silence.id"
+            class="form"
+            :cluster-id="clusterId"
+            :replaces="silence"
+            :planned="isPlanned"
+            @close="backToList"
+          />
           <template v-else>
             <div class="words" :class="{ planned: isPlanned, over: isOver }">
               <strong>{{ silence.reason }}</strong>
@@ -66,8 +92,20 @@ async function end(silenceId: string): Promise<void> {
               <p v-for="alert of quiet" :key="alert.id">{{ t('silences.quiet', { what: say(alert.sentence) }) }}</p>
             </div>
             <template v-if="time.isLive && !isOver">
-              <Button size="s" variant="quiet" :aria-label="`${t('silences.edit')}: ${silence.reason}`" @press="edited = silence.id">{{ t('silences.edit') }}</Button>
-              <Button size="s" variant="quiet" :aria-label="`${t('silences.end')}: ${silence.reason}`" @press="end(silence.id)">{{ t('silences.end') }}</Button>
+              <Button
+                size="s"
+                variant="quiet"
+                :aria-label="`${t('silences.edit')}: ${silence.reason}`"
+                @press="edited = silence.id"
+                >{{ t('silences.edit') }}</Button
+              >
+              <Button
+                size="s"
+                variant="quiet"
+                :aria-label="`${t('silences.end')}: ${silence.reason}`"
+                @press="end(silence.id)"
+                >{{ t('silences.end') }}</Button
+              >
             </template>
           </template>
         </li>
@@ -77,12 +115,39 @@ async function end(silenceId: string): Promise<void> {
 </template>
 
 <style scoped>
-ul { margin: 0; padding: 0; list-style: none; }
-li { display: flex; align-items: center; }
-li + li { margin-top: var(--space-2); padding-top: var(--space-2); border-top: 1px solid var(--line); }
-.form { flex: 1; min-width: 0; }
-.words { flex: 1; display: grid; padding-left: var(--space-2); border-left: 3px solid var(--state-unknown); overflow-wrap: anywhere; }
-.planned { border-left-color: var(--accent); }
-.over { border-left-color: var(--line); color: var(--text-3); }
-strong { font-weight: var(--weight-medium); }
+ul {
+  margin: 0;
+  padding: 0;
+  list-style: none;
+}
+li {
+  display: flex;
+  align-items: center;
+}
+li + li {
+  margin-top: var(--space-2);
+  padding-top: var(--space-2);
+  border-top: 1px solid var(--line);
+}
+.form {
+  flex: 1;
+  min-width: 0;
+}
+.words {
+  flex: 1;
+  display: grid;
+  padding-left: var(--space-2);
+  border-left: 3px solid var(--state-unknown);
+  overflow-wrap: anywhere;
+}
+.planned {
+  border-left-color: var(--accent);
+}
+.over {
+  border-left-color: var(--line);
+  color: var(--text-3);
+}
+strong {
+  font-weight: var(--weight-medium);
+}
 </style>

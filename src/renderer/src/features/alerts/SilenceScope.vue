@@ -16,8 +16,14 @@ const clusters = useClusters()
 const derivation = useDerivation(() => props.clusterId)
 const { rules } = useRules(() => props.clusterId)
 
-const clusterOptions = computed(() => [{ value: props.clusterId, text: clusters.byId(props.clusterId)?.name ?? props.clusterId }, { value: '', text: t('silences.allClusters') }])
-const ruleOptions = computed(() => [{ value: '', text: t('silences.allRules') }, ...(rules.value ?? []).map(({ code }) => ({ value: code, text: ruleWords.title(code) }))])
+const clusterOptions = computed(() => [
+  { value: props.clusterId, text: clusters.byId(props.clusterId)?.name ?? props.clusterId },
+  { value: '', text: t('silences.allClusters') },
+])
+const ruleOptions = computed(() => [
+  { value: '', text: t('silences.allRules') },
+  ...(rules.value ?? []).map(({ code }) => ({ value: code, text: ruleWords.title(code) })),
+])
 /** A silence may name members that the cluster does not have now. */
 const members = computed(() => {
   const nodes = derivation.value?.topology.nodes ?? []
@@ -28,23 +34,73 @@ const members = computed(() => {
     return { id, name, isChosen, toggled: isChosen ? others : [...others, id] }
   })
 })
-const change = (part: Partial<SilenceScope>): void => { scope.value = { ...scope.value, ...part } }
+const change = (part: Partial<SilenceScope>): void => {
+  scope.value = { ...scope.value, ...part }
+}
 </script>
 
 <template>
   <div class="scope">
-    <Select :model-value="scope.clusterId ?? ''" :label="t('silences.cluster')" :options="clusterOptions" @update:model-value="change({ clusterId: $event || null })" />
-    <Select :model-value="scope.rule ?? ''" :label="t('silences.rule')" :options="ruleOptions" @update:model-value="change({ rule: $event || null })" />
+    <Select
+      :model-value="scope.clusterId ?? ''"
+      :label="t('silences.cluster')"
+      :options="clusterOptions"
+      @update:model-value="change({ clusterId: $event || null })"
+    />
+    <Select
+      :model-value="scope.rule ?? ''"
+      :label="t('silences.rule')"
+      :options="ruleOptions"
+      @update:model-value="change({ rule: $event || null })"
+    />
     <div class="members" role="group" :aria-label="t('silences.members')">
-      <button type="button" :aria-pressed="scope.members.length === 0" @click="change({ members: [] })">{{ t('silences.allMembers') }}</button>
-      <button v-for="member of members" :key="member.id" type="button" :aria-pressed="member.isChosen" @click="change({ members: member.toggled })">{{ member.name }}</button>
+      <button type="button" :aria-pressed="scope.members.length === 0" @click="change({ members: [] })">
+        {{ t('silences.allMembers') }}
+      </button>
+      <button
+        v-for="member of members"
+        :key="member.id"
+        type="button"
+        :aria-pressed="member.isChosen"
+        @click="change({ members: member.toggled })"
+      >
+        {{ member.name }}
+      </button>
     </div>
   </div>
 </template>
 
 <style scoped>
-.scope { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: var(--space-1) var(--space-2); }
-.members { grid-column: 1 / -1; display: flex; flex-wrap: wrap; gap: var(--space-1); max-height: 100px; margin: 0 calc(-1 * var(--space-1)); padding: var(--space-1); overflow-y: auto; }
-button { min-height: 24px; padding: 0 var(--space-2); border: 1px solid var(--line-strong); border-radius: var(--radius-s); background: none; color: var(--text-2); font-size: var(--text-s); overflow-wrap: anywhere; cursor: pointer; }
-button[aria-pressed='true'] { border-color: var(--accent); box-shadow: inset 0 0 0 1px var(--accent); background: var(--surface-selected); color: var(--text-1); }
+.scope {
+  display: grid;
+  grid-template-columns: repeat(2, minmax(0, 1fr));
+  gap: var(--space-1) var(--space-2);
+}
+.members {
+  grid-column: 1 / -1;
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-1);
+  max-height: 100px;
+  margin: 0 calc(-1 * var(--space-1));
+  padding: var(--space-1);
+  overflow-y: auto;
+}
+button {
+  min-height: 24px;
+  padding: 0 var(--space-2);
+  border: 1px solid var(--line-strong);
+  border-radius: var(--radius-s);
+  background: none;
+  color: var(--text-2);
+  font-size: var(--text-s);
+  overflow-wrap: anywhere;
+  cursor: pointer;
+}
+button[aria-pressed='true'] {
+  border-color: var(--accent);
+  box-shadow: inset 0 0 0 1px var(--accent);
+  background: var(--surface-selected);
+  color: var(--text-1);
+}
 </style>

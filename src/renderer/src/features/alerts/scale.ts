@@ -4,12 +4,17 @@ export type Limit = Pick<NonNullable<AlertRule['limit']>, 'value' | 'unit'>
 
 /** Largest first. */
 const SIZES: Partial<Record<Limit['unit'], Readonly<Record<string, number>>>> = {
-  share: { share: 0.01 }, ms: { min: 60_000, s: 1_000, ms: 1 }, bytes: { gib: 2 ** 30, bytes: 2 ** 20, mb: 1e6 },
+  share: { share: 0.01 },
+  ms: { min: 60_000, s: 1_000, ms: 1 },
+  bytes: { gib: 2 ** 30, bytes: 2 ** 20, mb: 1e6 },
 }
 
-/** The unit in which a limit is edited: the largest of which it is more than one and a whole number, else the usual one. */
+/**
+ * The unit in which a limit is edited: the largest of which it is more than one and a whole number, else the usual one.
+ */
 export function scaleOf({ value, unit }: Limit): { readonly name: string; readonly size: number } {
   const sizes = SIZES[unit] ?? {}
-  const [name = unit, size = sizes[unit] ?? 1] = Object.entries(sizes).find(([, each]) => value > each && Number.isInteger(value / each)) ?? []
+  const [name = unit, size = sizes[unit] ?? 1] =
+    Object.entries(sizes).find(([, each]) => value > each && Number.isInteger(value / each)) ?? []
   return { name, size }
 }

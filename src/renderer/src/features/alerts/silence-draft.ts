@@ -9,13 +9,19 @@ const MORNING_HOUR = 8
 /** The next 08:00 in local time. */
 export function morningAfter(atMs: number): number {
   const day = new Date(atMs)
-  return new Date(day.getFullYear(), day.getMonth(), day.getDate() + (day.getHours() < MORNING_HOUR ? 0 : 1), MORNING_HOUR).getTime()
+  return new Date(
+    day.getFullYear(),
+    day.getMonth(),
+    day.getDate() + (day.getHours() < MORNING_HOUR ? 0 : 1),
+    MORNING_HOUR,
+  ).getTime()
 }
 
 export const fullHourAfter = (atMs: number): number => new Date(atMs + HOUR_MS).setMinutes(0, 0, 0)
 
 /** As an input of the type `datetime-local` holds it. `Date.parse` reads it back. */
-export const inputOf = (atMs: number): string => new Date(atMs - new Date(atMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 16)
+export const inputOf = (atMs: number): string =>
+  new Date(atMs - new Date(atMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 16)
 
 /** Null if the console will accept these times. */
 export function flawOf(fromMs: number, untilMs: number, nowMs: number): 'incomplete' | 'backwards' | 'far' | null {
@@ -23,11 +29,16 @@ export function flawOf(fromMs: number, untilMs: number, nowMs: number): 'incompl
   return untilMs <= fromMs ? 'backwards' : untilMs > nowMs + SILENCE_LIMITS.aheadMsMax ? 'far' : null
 }
 
-export const stillRinging = (scope: SilenceScope, alerts: readonly AlertState[]): AlertState[] => alerts.filter((alert) => quietUntilMs([{ ...scope, untilMs: Infinity }], alert) === null)
+export const stillRinging = (scope: SilenceScope, alerts: readonly AlertState[]): AlertState[] =>
+  alerts.filter((alert) => quietUntilMs([{ ...scope, untilMs: Infinity }], alert) === null)
 
 /** 08:00 today, Mon 09:00 within a week, else with the date. */
 export function shortTime(atMs: number, nowMs: number, locale: string): string {
   const isToday = new Date(atMs).toDateString() === new Date(nowMs).toDateString()
-  const day: Intl.DateTimeFormatOptions = isToday ? {} : Math.abs(atMs - nowMs) < 6 * 24 * HOUR_MS ? { weekday: 'short' } : { month: 'short', day: 'numeric' }
+  const day: Intl.DateTimeFormatOptions = isToday
+    ? {}
+    : Math.abs(atMs - nowMs) < 6 * 24 * HOUR_MS
+      ? { weekday: 'short' }
+      : { month: 'short', day: 'numeric' }
   return dateFormat(locale, { ...day, hour: '2-digit', minute: '2-digit', hourCycle: 'h23' }).format(atMs)
 }

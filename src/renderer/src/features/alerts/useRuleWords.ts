@@ -8,6 +8,7 @@ export function useRuleWords(): Record<'title' | 'hint', (code: string) => strin
   const say = useSentence()
   return {
     title: (code) => (isEngineRule(code) ? say({ key: `rule.${code}`, parameters: {} }) : t(`alerts.codes.${code}`)),
-    hint: (code) => (isEngineRule(code) ? say({ key: `cause.${code}`, parameters: {} }) : t(`alerts.codeHints.${code}`)),
+    hint: (code) =>
+      isEngineRule(code) ? say({ key: `cause.${code}`, parameters: {} }) : t(`alerts.codeHints.${code}`),
   }
 }

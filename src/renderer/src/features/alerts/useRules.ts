@@ -15,7 +15,10 @@ export function useRules(clusterId: () => string | null) {
 
   async function read(): Promise<void> {
     const id = clusterId()
-    const [listed, chosen] = await Promise.all([client.call('health.rules', scope(id)), id === null ? ok(null) : client.call('health.ruleSet', { clusterId: id })])
+    const [listed, chosen] = await Promise.all([
+      client.call('health.rules', scope(id)),
+      id === null ? ok(null) : client.call('health.ruleSet', { clusterId: id }),
+    ])
     if (id !== clusterId()) return
     failure.value = listed.ok ? null : listed.error
     if (listed.ok) rules.value = listed.value
@@ -29,9 +32,13 @@ export function useRules(clusterId: () => string | null) {
     await read()
   }
   return {
-    rules, set, failure,
-    change: (code: string, part: Partial<RuleChange>) => save(client.call('health.setRule', { ...scope(), code, ...part })),
+    rules,
+    set,
+    failure,
+    change: (code: string, part: Partial<RuleChange>) =>
+      save(client.call('health.setRule', { ...scope(), code, ...part })),
     reset: (code: string) => save(client.call('health.resetRule', { ...scope(), code })),
-    useSet: (id: string, name: RuleSetName | null) => save(client.call('health.useRuleSet', { clusterId: id, set: name })),
+    useSet: (id: string, name: RuleSetName | null) =>
+      save(client.call('health.useRuleSet', { clusterId: id, set: name })),
   }
 }

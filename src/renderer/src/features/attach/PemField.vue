@@ -32,6 +32,12 @@ async function choose(): Promise<void> {
 </template>
 
 <style scoped>
-.pem { position: relative; }
-.choose { position: absolute; top: -3px; right: 0; }
+.pem {
+  position: relative;
+}
+.choose {
+  position: absolute;
+  top: -3px;
+  right: 0;
+}
 </style>

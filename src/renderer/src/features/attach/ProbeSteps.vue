@@ -18,7 +18,10 @@ const endpoints = computed(() => {
   return [...byEndpoint]
 })
 const summary = computed(() =>
-  props.report.reachable ? t('attach.report.ok', { engine: props.report.engine ?? '', n: props.report.membersFound.length }) : t('attach.report.failed'))
+  props.report.reachable
+    ? t('attach.report.ok', { engine: props.report.engine ?? '', n: props.report.membersFound.length })
+    : t('attach.report.failed'),
+)
 </script>
 
 <template>
@@ -28,12 +31,20 @@ const summary = computed(() =>
       <h3 class="mono">{{ endpoint }}</h3>
       <ol>
         <li v-for="(step, at) in steps" :key="at" class="step" :class="{ failed: !step.ok }">
-          <component :is="step.ok ? Check : X" class="mark" :size="14" role="img" :aria-label="step.ok ? t('attach.report.passed') : t('attach.report.failedStep')" />
+          <component
+            :is="step.ok ? Check : X"
+            class="mark"
+            :size="14"
+            role="img"
+            :aria-label="step.ok ? t('attach.report.passed') : t('attach.report.failedStep')"
+          />
           <span class="what">{{ t(`attach.steps.${step.step}`) }}</span>
           <Remedy v-if="step.code" :failure="{ code: step.code, message: step.text, hint: step.hint ?? '' }" />
           <span v-else-if="step.sentence" class="text">{{ tell(step.sentence) }}</span>
           <span v-else class="text" lang="en">{{ step.text }} {{ step.hint }}</span>
-          <Button v-if="step.instead" class="instead" size="s" @press="emit('instead', step.instead)">{{ t('attach.report.instead', { name: engines.find(({ id }) => id === step.instead?.engine)?.name }) }}</Button>
+          <Button v-if="step.instead" class="instead" size="s" @press="emit('instead', step.instead)">{{
+            t('attach.report.instead', { name: engines.find(({ id }) => id === step.instead?.engine)?.name })
+          }}</Button>
         </li>
       </ol>
     </section>
@@ -41,12 +52,37 @@ const summary = computed(() =>
 </template>
 
 <style scoped>
-.report { display: grid; gap: var(--space-3); }
-.endpoint { display: grid; gap: var(--space-1); }
-.step { display: grid; grid-template-columns: 16px 104px minmax(0, 1fr); gap: var(--space-2); padding: 6px 0; border-top: 1px solid var(--line); }
-.mark { margin-top: 3px; color: var(--state-ok); }
-.failed .mark { color: var(--state-lost); }
-.what { font-weight: var(--weight-medium); }
-.text { color: var(--text-2); overflow-wrap: anywhere; }
-.instead { grid-column: 3; justify-self: start; }
+.report {
+  display: grid;
+  gap: var(--space-3);
+}
+.endpoint {
+  display: grid;
+  gap: var(--space-1);
+}
+.step {
+  display: grid;
+  grid-template-columns: 16px 104px minmax(0, 1fr);
+  gap: var(--space-2);
+  padding: 6px 0;
+  border-top: 1px solid var(--line);
+}
+.mark {
+  margin-top: 3px;
+  color: var(--state-ok);
+}
+.failed .mark {
+  color: var(--state-lost);
+}
+.what {
+  font-weight: var(--weight-medium);
+}
+.text {
+  color: var(--text-2);
+  overflow-wrap: anywhere;
+}
+.instead {
+  grid-column: 3;
+  justify-self: start;
+}
 </style>

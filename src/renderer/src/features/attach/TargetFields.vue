@@ -10,14 +10,22 @@ import type { AttachForm, FormErrors } from './model'
 import PemField from './PemField.vue'
 
 const form = defineModel<AttachForm>({ required: true })
-const props = defineProps<{ engines: readonly EngineDescription[]; isEngineFixed: boolean; engineNote: string | undefined; store: string | undefined; errors: FormErrors }>()
+const props = defineProps<{
+  engines: readonly EngineDescription[]
+  isEngineFixed: boolean
+  engineNote: string | undefined
+  store: string | undefined
+  errors: FormErrors
+}>()
 const SECURITIES = ['plain', 'full', 'ca', 'none'] as const
 const { t, locale } = useI18n()
 const system = useSystem()
 const engine = computed(() => props.engines.find(({ id }) => id === form.value.engine))
 const takes = (field: TargetField): boolean => engine.value?.fields.includes(field) ?? true
 /** The options of an engine that manages databases belong to the database login. */
-const options = computed(() => (engine.value?.takesDbAuth && form.value.dbUser.trim() === '' ? [] : engine.value?.options))
+const options = computed(() =>
+  engine.value?.takesDbAuth && form.value.dbUser.trim() === '' ? [] : engine.value?.options,
+)
 const errorOf = (field: keyof FormErrors): string | null => {
   const error = props.errors[field]
   return error ? t(`attach.errors.${error.key}`, { text: error.text ?? '' }) : null
@@ -26,7 +34,11 @@ const errorOf = (field: keyof FormErrors): string | null => {
 const hostsId = useId()
 const configured = shallowRef<readonly string[]>([])
 const used = shallowRef<readonly UsedHost[]>([])
-void useConsole().call('hosts.list', {}).then((listed) => { if (listed.ok) configured.value = listed.value.map(({ name }) => name) })
+void useConsole()
+  .call('hosts.list', {})
+  .then((listed) => {
+    if (listed.ok) configured.value = listed.value.map(({ name }) => name)
+  })
 useStream('hosts.used', {}, (all) => (used.value = all))
 const hosts = computed(() => [...new Set([...used.value.map(({ name }) => name), ...configured.value])])
 /** A host that a cluster uses brings its SSH configuration. */
@@ -39,17 +51,38 @@ function goThrough(via: string): void {
 <template>
   <div class="fields">
     <Field :label="t('attach.engine')" :hint="engineNote">
-      <Select v-model="form.engine" :disabled="isEngineFixed" :options="[{ value: '', text: t('attach.askPort') }, ...engines.map(({ id, name }) => ({ value: id, text: name }))]" />
+      <Select
+        v-model="form.engine"
+        :disabled="isEngineFixed"
+        :options="[
+          { value: '', text: t('attach.askPort') },
+          ...engines.map(({ id, name }) => ({ value: id, text: name })),
+        ]"
+      />
     </Field>
-    <Field :label="t('attach.security')"><Select v-model="form.security" :options="SECURITIES.map((value) => ({ value, text: t(`attach.securities.${value}`) }))" /></Field>
-    <Field class="wide" :label="t('attach.endpoints')" :hint="store ? t('attach.fromStore', { store }) : t('attach.endpointsHint')" :error="errorOf('endpoints')">
+    <Field :label="t('attach.security')"
+      ><Select
+        v-model="form.security"
+        :options="SECURITIES.map((value) => ({ value, text: t(`attach.securities.${value}`) }))"
+    /></Field>
+    <Field
+      class="wide"
+      :label="t('attach.endpoints')"
+      :hint="store ? t('attach.fromStore', { store }) : t('attach.endpointsHint')"
+      :error="errorOf('endpoints')"
+    >
       <TextInput v-model="form.endpoints" mono :placeholder="`host:${engine?.defaultPort ?? 'port'}`" />
     </Field>
-    <Field v-if="takes('user')" :label="t('attach.user')" :error="errorOf('user')"><TextInput v-model="form.user" :placeholder="engine?.defaultUser" :maxlength="256" /></Field>
+    <Field v-if="takes('user')" :label="t('attach.user')" :error="errorOf('user')"
+      ><TextInput v-model="form.user" :placeholder="engine?.defaultUser" :maxlength="256"
+    /></Field>
     <div v-if="takes('password') && form.isPasswordHeld" class="held">
-      <span>{{ t('attach.held') }}</span><Button size="s" @press="form.isPasswordHeld = false">{{ t('attach.replace') }}</Button>
+      <span>{{ t('attach.held') }}</span
+      ><Button size="s" @press="form.isPasswordHeld = false">{{ t('attach.replace') }}</Button>
     </div>
-    <Field v-else-if="takes('password')" :label="t('attach.password')"><TextInput v-model="form.password" type="password" autocomplete="new-password" :maxlength="4096" /></Field>
+    <Field v-else-if="takes('password')" :label="t('attach.password')"
+      ><TextInput v-model="form.password" type="password" autocomplete="new-password" :maxlength="4096"
+    /></Field>
     <Field v-if="engine?.secondPassword" :label="engine.secondPassword[locale === 'zh-CN' ? locale : 'en']">
       <TextInput v-model="form.secondPassword" type="password" autocomplete="new-password" :maxlength="4096" />
     </Field>
@@ -62,28 +95,94 @@ function goThrough(via: string): void {
       </Field>
     </template>
     <Field v-for="option of options" :key="option.name" :label="option.label[locale === 'zh-CN' ? locale : 'en']">
-      <TextInput :model-value="form.options[option.name] ?? ''" mono :placeholder="option.usual" :maxlength="256" @update:model-value="form.options[option.name] = $event" />
+      <TextInput
+        :model-value="form.options[option.name] ?? ''"
+        mono
+        :placeholder="option.usual"
+        :maxlength="256"
+        @update:model-value="form.options[option.name] = $event"
+      />
     </Field>
     <template v-if="form.security !== 'plain'">
-      <PemField v-model="form.ca" class="wide" :label="t('attach.ca')" :hint="t('attach.caHint')" :error="errorOf('ca')" />
-      <PemField v-if="takes('certificate')" v-model="form.certificate" :label="t('attach.certificate')" :hint="t('attach.pemHint')" :error="errorOf('certificate')" />
-      <PemField v-if="takes('key')" v-model="form.key" :label="t('attach.key')" :hint="t('attach.pemHint')" :error="errorOf('key')" />
-      <Field v-if="takes('serverName') && form.security === 'full'" class="wide" :label="t('attach.serverName')" :hint="t('attach.serverNameHint')"><TextInput v-model="form.serverName" mono :maxlength="253" /></Field>
+      <PemField
+        v-model="form.ca"
+        class="wide"
+        :label="t('attach.ca')"
+        :hint="t('attach.caHint')"
+        :error="errorOf('ca')"
+      />
+      <PemField
+        v-if="takes('certificate')"
+        v-model="form.certificate"
+        :label="t('attach.certificate')"
+        :hint="t('attach.pemHint')"
+        :error="errorOf('certificate')"
+      />
+      <PemField
+        v-if="takes('key')"
+        v-model="form.key"
+        :label="t('attach.key')"
+        :hint="t('attach.pemHint')"
+        :error="errorOf('key')"
+      />
+      <Field
+        v-if="takes('serverName') && form.security === 'full'"
+        class="wide"
+        :label="t('attach.serverName')"
+        :hint="t('attach.serverNameHint')"
+        ><TextInput v-model="form.serverName" mono :maxlength="253"
+      /></Field>
     </template>
     <Field class="first" :label="t('attach.via')" :hint="t('attach.viaHint')">
-      <TextInput :model-value="form.via" mono :list="hostsId" :placeholder="t('attach.direct')" :maxlength="1024" @update:model-value="goThrough" />
+      <TextInput
+        :model-value="form.via"
+        mono
+        :list="hostsId"
+        :placeholder="t('attach.direct')"
+        :maxlength="1024"
+        @update:model-value="goThrough"
+      />
       <datalist :id="hostsId"><option v-for="name of hosts" :key="name" :value="name" /></datalist>
     </Field>
-    <Field v-if="form.via.trim() !== ''" :label="t('hosts.form.config')" :hint="t('hosts.form.configHint')"><TextInput v-model="form.sshConfig" mono :maxlength="1024" /></Field>
-    <p v-if="form.isPasswordHeld || form.password !== '' || form.dbPassword !== '' || form.key.includes('-----')" class="faint wide">{{ t(`attach.secrets.${system.status?.secretStore ?? 'memory-only'}`) }}</p>
+    <Field v-if="form.via.trim() !== ''" :label="t('hosts.form.config')" :hint="t('hosts.form.configHint')"
+      ><TextInput v-model="form.sshConfig" mono :maxlength="1024"
+    /></Field>
+    <p
+      v-if="form.isPasswordHeld || form.password !== '' || form.dbPassword !== '' || form.key.includes('-----')"
+      class="faint wide"
+    >
+      {{ t(`attach.secrets.${system.status?.secretStore ?? 'memory-only'}`) }}
+    </p>
   </div>
 </template>
 
 <style scoped>
-.fields { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: var(--space-3); align-items: start; }
-.wide { grid-column: 1 / -1; }
-.first { grid-column-start: 1; }
-.held { display: flex; align-items: center; justify-content: space-between; gap: var(--space-2); align-self: end; min-height: var(--control-m); }
-.held > button { flex: none; }
-@media (max-width: 560px) { .fields { grid-template-columns: minmax(0, 1fr); } }
+.fields {
+  display: grid;
+  grid-template-columns: repeat(2, minmax(0, 1fr));
+  gap: var(--space-3);
+  align-items: start;
+}
+.wide {
+  grid-column: 1 / -1;
+}
+.first {
+  grid-column-start: 1;
+}
+.held {
+  display: flex;
+  align-items: center;
+  justify-content: space-between;
+  gap: var(--space-2);
+  align-self: end;
+  min-height: var(--control-m);
+}
+.held > button {
+  flex: none;
+}
+@media (max-width: 560px) {
+  .fields {
+    grid-template-columns: minmax(0, 1fr);
+  }
+}
 </style>

@@ -30,12 +30,48 @@ export interface AttachForm {
 }
 
 /** All that a pasted text can say. The way to the members and the name are the user's own. */
-export const fieldsOf = ({ draft, hasPassword }: Pick<Understood, 'draft' | 'hasPassword'>): Omit<AttachForm, 'name' | 'via' | 'sshConfig' | 'password' | 'secondPassword' | 'dbUser' | 'dbPassword'> => {
-  const { engine = '', endpoints = [], security = 'plain', ca = '', certificate = '', key = '', serverName = '', user = '', options } = draft
-  return { engine, endpoints: endpoints.join(', '), security, ca, certificate, key, serverName, user, isPasswordHeld: hasPassword, options: { ...options } }
+export const fieldsOf = ({
+  draft,
+  hasPassword,
+}: Pick<Understood, 'draft' | 'hasPassword'>): Omit<
+  AttachForm,
+  'name' | 'via' | 'sshConfig' | 'password' | 'secondPassword' | 'dbUser' | 'dbPassword'
+> => {
+  const {
+    engine = '',
+    endpoints = [],
+    security = 'plain',
+    ca = '',
+    certificate = '',
+    key = '',
+    serverName = '',
+    user = '',
+    options,
+  } = draft
+  return {
+    engine,
+    endpoints: endpoints.join(', '),
+    security,
+    ca,
+    certificate,
+    key,
+    serverName,
+    user,
+    isPasswordHeld: hasPassword,
+    options: { ...options },
+  }
 }
 
-export const EMPTY_FORM: AttachForm = { name: '', via: '', sshConfig: '', password: '', secondPassword: '', dbUser: '', dbPassword: '', ...fieldsOf({ draft: {}, hasPassword: false }) }
+export const EMPTY_FORM: AttachForm = {
+  name: '',
+  via: '',
+  sshConfig: '',
+  password: '',
+  secondPassword: '',
+  dbUser: '',
+  dbPassword: '',
+  ...fieldsOf({ draft: {}, hasPassword: false }),
+}
 
 /** What is wrong with a field: a key of attach.errors, with the text it is about. */
 export interface FormError {
@@ -46,9 +82,17 @@ export type FormErrors = Partial<Record<'endpoints' | 'ca' | 'certificate' | 'ke
 
 const ENDPOINTS_MAX = 64
 
-export const endpointsOf = (text: string): readonly string[] => [...new Set(text.split(/[\s,;]+/).map((each) => each.trim()).filter(Boolean))]
+export const endpointsOf = (text: string): readonly string[] => [
+  ...new Set(
+    text
+      .split(/[\s,;]+/)
+      .map((each) => each.trim())
+      .filter(Boolean),
+  ),
+]
 
-const withPort = (endpoint: string, port: number): string => (isEndpoint(`${endpoint}:${port}`) ? `${endpoint}:${port}` : endpoint)
+const withPort = (endpoint: string, port: number): string =>
+  isEndpoint(`${endpoint}:${port}`) ? `${endpoint}:${port}` : endpoint
 
 function endpointError(text: string): FormError | undefined {
   const endpoints = endpointsOf(text)
@@ -72,15 +116,22 @@ export function errorsOf(form: AttachForm, engine: EngineDescription | undefined
       const text = form[field].trim()
       if (text !== '' && !isPemOrPath(text) && !(field === 'ca' && text === 'system')) errors[field] = { key: 'pem' }
     }
-    if ((form.certificate.trim() === '') !== (form.key.trim() === '')) errors[form.key.trim() === '' ? 'key' : 'certificate'] = { key: 'pair' }
+    if ((form.certificate.trim() === '') !== (form.key.trim() === ''))
+      errors[form.key.trim() === '' ? 'key' : 'certificate'] = { key: 'pair' }
   }
-  if (engine?.fields.includes('user') && engine.defaultUser === undefined && hasPassword(form) && form.user.trim() === '') errors.user = { key: 'user' }
+  if (
+    engine?.fields.includes('user') &&
+    engine.defaultUser === undefined &&
+    hasPassword(form) &&
+    form.user.trim() === ''
+  )
+    errors.user = { key: 'user' }
   if (engine?.takesDbAuth && form.dbPassword !== '' && form.dbUser.trim() === '') errors.dbUser = { key: 'user' }
   return errors
 }
 
 export const wayOf = ({ via, sshConfig }: AttachForm): Pick<Target, 'via' | 'sshConfig'> =>
-  (via.trim() === '' ? {} : { via: via.trim(), ...(sshConfig.trim() !== '' && { sshConfig: sshConfig.trim() }) })
+  via.trim() === '' ? {} : { via: via.trim(), ...(sshConfig.trim() !== '' && { sshConfig: sshConfig.trim() }) }
 
 const filled = (entries: readonly (readonly [string, string | undefined])[]): Record<string, string> =>
   Object.fromEntries(entries.flatMap(([name, text = '']) => (text.trim() === '' ? [] : [[name, text.trim()]])))
@@ -90,24 +141,55 @@ export function targetOf(form: AttachForm, engine: EngineDescription | undefined
   const fields = engine?.fields ?? ['ca', 'certificate', 'key', 'serverName']
   const options = filled((engine?.options ?? []).map(({ name }) => [name, form.options[name]]))
   return {
-    ...targetOfDraft({
-      ...(engine && { engine: engine.id }), endpoints: endpointsOf(form.endpoints).map((each) => (engine ? withPort(each, engine.defaultPort) : each)), security: form.security,
-      ...filled(fields.flatMap((field) => (field === 'password' ? [] : [[field, form[field]]]))), ...(Object.keys(options).length > 0 && { options }),
-      ...(fields.includes('password') && hasPassword(form) && { password: form.isPasswordHeld ? '' : form.password }),
-      ...(engine?.secondPassword !== undefined && form.secondPassword !== '' && { secondPassword: form.secondPassword }),
-      ...(engine?.takesDbAuth && { ...filled([['dbUser', form.dbUser]]), dbPassword: form.dbPassword }),
-    }, engine?.defaultUser),
+    ...targetOfDraft(
+      {
+        ...(engine && { engine: engine.id }),
+        endpoints: endpointsOf(form.endpoints).map((each) => (engine ? withPort(each, engine.defaultPort) : each)),
+        security: form.security,
+        ...filled(fields.flatMap((field) => (field === 'password' ? [] : [[field, form[field]]]))),
+        ...(Object.keys(options).length > 0 && { options }),
+        ...(fields.includes('password') && hasPassword(form) && { password: form.isPasswordHeld ? '' : form.password }),
+        ...(engine?.secondPassword !== undefined &&
+          form.secondPassword !== '' && { secondPassword: form.secondPassword }),
+        ...(engine?.takesDbAuth && { ...filled([['dbUser', form.dbUser]]), dbPassword: form.dbPassword }),
+      },
+      engine?.defaultUser,
+    ),
     ...wayOf(form),
   }
 }
 
-/** For a cluster that the user does not name. Behind another host, that one says more than an address of its loopback. */
+/**
+ * For a cluster that the user does not name. Behind another host, that one says more than an address of its loopback.
+ */
 export const usualName = (form: AttachForm): string =>
-  [form.engine, form.via.trim() || endpointsOf(form.endpoints)[0]?.replace(/:\d+$/, '')].filter(Boolean).join('-').slice(0, CLUSTER_NAME_CHARACTERS_MAX)
+  [form.engine, form.via.trim() || endpointsOf(form.endpoints)[0]?.replace(/:\d+$/, '')]
+    .filter(Boolean)
+    .join('-')
+    .slice(0, CLUSTER_NAME_CHARACTERS_MAX)
 
 /** The form for a target that is already known; its secrets are not in it. */
-export const formOf = ({ engine = '', endpoints, via = '', sshConfig = '', tls, auth, dbAuth, options }: Target): AttachForm => ({
-  ...EMPTY_FORM, engine, endpoints: endpoints.join(', '), via, sshConfig, security: tls ? (tls.verify ?? 'full') : 'plain',
-  ca: tls?.ca ?? '', certificate: tls?.certificate ?? '', key: tls?.key ?? '', serverName: tls?.serverName ?? '', user: auth?.user ?? '', options: { ...options },
+export const formOf = ({
+  engine = '',
+  endpoints,
+  via = '',
+  sshConfig = '',
+  tls,
+  auth,
+  dbAuth,
+  options,
+}: Target): AttachForm => ({
+  ...EMPTY_FORM,
+  engine,
+  endpoints: endpoints.join(', '),
+  via,
+  sshConfig,
+  security: tls ? (tls.verify ?? 'full') : 'plain',
+  ca: tls?.ca ?? '',
+  certificate: tls?.certificate ?? '',
+  key: tls?.key ?? '',
+  serverName: tls?.serverName ?? '',
+  user: auth?.user ?? '',
+  options: { ...options },
   dbUser: dbAuth?.user ?? '',
 })

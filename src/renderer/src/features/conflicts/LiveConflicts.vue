@@ -18,16 +18,28 @@ const tellFailure = useFailure()
 const format = useFormat()
 const time = useTime()
 const prefix = ref('')
-const { value: list, failure, refresh } = usePolled((signal) => client.call('conflicts.list', { clusterId: props.clusterId, prefix: prefix.value }, { signal }))
+const {
+  value: list,
+  failure,
+  refresh,
+} = usePolled((signal) =>
+  client.call('conflicts.list', { clusterId: props.clusterId, prefix: prefix.value }, { signal }),
+)
 watch(prefix, refresh)
 
 const conflicts = computed(() => list.value?.conflicts ?? [])
-const sections = computed(() => (['open', 'settled'] as const).map((id) => ({ id, rows: conflicts.value.filter(({ outcome }) => (outcome === 'open') === (id === 'open')) })))
+const sections = computed(() =>
+  (['open', 'settled'] as const).map((id) => ({
+    id,
+    rows: conflicts.value.filter(({ outcome }) => (outcome === 'open') === (id === 'open')),
+  })),
+)
 const chosen = shallowRef<ConflictView | undefined>()
 // A conflict that only a silent member knows stays in sight, and so does what was typed for it.
 watch(list, (now) => {
   const isUnheard = chosen.value?.nodeIds.some((id) => now?.unheard.includes(id))
-  chosen.value = conflicts.value.find(({ key }) => key === chosen.value?.key) ?? (isUnheard ? chosen.value : conflicts.value[0])
+  chosen.value =
+    conflicts.value.find(({ key }) => key === chosen.value?.key) ?? (isUnheard ? chosen.value : conflicts.value[0])
 })
 
 const rows = useTemplateRef<HTMLElement>('rows')
@@ -37,52 +49,167 @@ async function walk(by: number): Promise<void> {
   await nextTick()
   rows.value?.querySelector<HTMLElement>('[aria-current="true"]')?.focus()
 }
-useKeys(() => t('shell.tabs.conflicts'), () => (time.isLive ? [
-  { keys: 'J', text: t('conflicts.keys.next'), run: () => void walk(1) }, { keys: 'K', text: t('conflicts.keys.previous'), run: () => void walk(-1) },
-  { keys: '/', text: t('conflicts.filter'), run: () => filter.value?.focus() },
-] : []))
+useKeys(
+  () => t('shell.tabs.conflicts'),
+  () =>
+    time.isLive
+      ? [
+          { keys: 'J', text: t('conflicts.keys.next'), run: () => void walk(1) },
+          { keys: 'K', text: t('conflicts.keys.previous'), run: () => void walk(-1) },
+          { keys: '/', text: t('conflicts.filter'), run: () => filter.value?.focus() },
+        ]
+      : [],
+)
 </script>
 
 <template>
   <div class="live">
-    <FailureNotice v-if="failure" :words="tellFailure(failure)" :title="t(list ? 'conflicts.stale' : 'conflicts.unavailable')" />
-    <Notice v-else-if="list?.unheard.length" severity="warning">{{ t('conflicts.unheard', { names: list.unheard.join(', ') }) }}</Notice>
+    <FailureNotice
+      v-if="failure"
+      :words="tellFailure(failure)"
+      :title="t(list ? 'conflicts.stale' : 'conflicts.unavailable')"
+    />
+    <Notice v-else-if="list?.unheard.length" severity="warning">{{
+      t('conflicts.unheard', { names: list.unheard.join(', ') })
+    }}</Notice>
     <LoadingState v-if="!list && !failure" />
     <div v-else-if="list" class="columns">
-      <section ref="rows" class="list" :aria-label="t('shell.tabs.conflicts')" @keydown.down.prevent="walk(1)" @keydown.up.prevent="walk(-1)">
-        <p><TextInput ref="filter" v-model="prefix" type="search" :label="t('conflicts.filter')" :placeholder="t('conflicts.filter')" :maxlength="CONFLICT_LIMITS.keyCharactersMax" /></p>
+      <section
+        ref="rows"
+        class="list"
+        :aria-label="t('shell.tabs.conflicts')"
+        @keydown.down.prevent="walk(1)"
+        @keydown.up.prevent="walk(-1)"
+      >
+        <p>
+          <TextInput
+            ref="filter"
+            v-model="prefix"
+            type="search"
+            :label="t('conflicts.filter')"
+            :placeholder="t('conflicts.filter')"
+            :maxlength="CONFLICT_LIMITS.keyCharactersMax"
+          />
+        </p>
         <template v-for="section of sections" :key="section.id">
           <h2>{{ t(`conflicts.${section.id}`) }} <span>{{ section.rows.length }}</span></h2>
-          <button v-for="row of section.rows" :key="row.key" type="button" :class="section.id" :aria-current="row.key === chosen?.key" :tabindex="row.key === chosen?.key ? 0 : -1" @click="chosen = row">
+          <button
+            v-for="row of section.rows"
+            :key="row.key"
+            type="button"
+            :class="section.id"
+            :aria-current="row.key === chosen?.key"
+            :tabindex="row.key === chosen?.key ? 0 : -1"
+            @click="chosen = row"
+          >
             <component :is="section.id === 'open' ? TriangleAlert : CircleCheck" :size="14" aria-hidden="true" />
-            <b>{{ row.key }}</b> <time>{{ format.when(row.sinceMs) }}</time> <small>{{ verdictOf(row, t, format.span) }}</small>
+            <b>{{ row.key }}</b> <time>{{ format.when(row.sinceMs) }}</time> <small>{{
+              verdictOf(row, t, format.span)
+            }}</small>
           </button>
         </template>
         <p v-if="list.more" class="faint">{{ t('conflicts.more') }}</p>
       </section>
       <div v-if="chosen" :key="chosen.key" class="detail">
         <MergeForm v-if="chosen.outcome === 'open'" :cluster-id="clusterId" :conflict="chosen" @merged="refresh" />
-        <ConflictStory v-else :cluster-id="clusterId" :conflict="chosen" :versions="inSteadyOrder([], chosen.versions)" />
+        <ConflictStory
+          v-else
+          :cluster-id="clusterId"
+          :conflict="chosen"
+          :versions="inSteadyOrder([], chosen.versions)"
+        />
       </div>
-      <EmptyState v-else :title="t(prefix === '' ? 'conflicts.none' : 'conflicts.noneSuch')" :text="t('conflicts.noneHint')" />
+      <EmptyState
+        v-else
+        :title="t(prefix === '' ? 'conflicts.none' : 'conflicts.noneSuch')"
+        :text="t('conflicts.noneHint')"
+      />
     </div>
   </div>
 </template>
 
 <style scoped>
-.live, .detail { display: flex; flex-direction: column; gap: var(--space-3); min-width: 0; }
-.columns { display: grid; flex: 1; gap: var(--space-3); min-height: 0; }
-.list { max-height: 40vh; overflow-y: auto; background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-l); }
-.detail { position: relative; overflow-y: auto; }
-@media (min-width: 900px) { .columns { grid-template: minmax(0, 1fr) / minmax(0, 1fr) minmax(0, 2.2fr); } .list { max-height: none; } }
-p, h2, button { padding: var(--space-2) var(--space-3); border: 0; border-bottom: 1px solid var(--line); }
-h2 { display: flex; justify-content: space-between; font-size: var(--text-s); color: var(--text-2); background: var(--surface-1); }
-button { display: grid; grid-template-columns: auto minmax(0, 1fr) auto; align-items: center; gap: 0 var(--space-2); width: 100%; text-align: start; background: none; outline-offset: -2px; }
-button:hover { background: var(--surface-hover); }
-button[aria-current='true'] { background: var(--surface-selected); box-shadow: inset 3px 0 var(--accent); }
-b { overflow: hidden; font-weight: var(--weight-strong); text-overflow: ellipsis; white-space: nowrap; }
-small { grid-column: 2 / -1; }
-small, time { font-size: var(--text-s); color: var(--text-2); }
-.open svg { color: var(--state-risk); }
-.settled svg { color: var(--state-ok); }
+.live,
+.detail {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+  min-width: 0;
+}
+.columns {
+  display: grid;
+  flex: 1;
+  gap: var(--space-3);
+  min-height: 0;
+}
+.list {
+  max-height: 40vh;
+  overflow-y: auto;
+  background: var(--surface-2);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-l);
+}
+.detail {
+  position: relative;
+  overflow-y: auto;
+}
+@media (min-width: 900px) {
+  .columns {
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr) minmax(0, 2.2fr);
+  }
+  .list {
+    max-height: none;
+  }
+}
+p,
+h2,
+button {
+  padding: var(--space-2) var(--space-3);
+  border: 0;
+  border-bottom: 1px solid var(--line);
+}
+h2 {
+  display: flex;
+  justify-content: space-between;
+  font-size: var(--text-s);
+  color: var(--text-2);
+  background: var(--surface-1);
+}
+button {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr) auto;
+  align-items: center;
+  gap: 0 var(--space-2);
+  width: 100%;
+  text-align: start;
+  background: none;
+  outline-offset: -2px;
+}
+button:hover {
+  background: var(--surface-hover);
+}
+button[aria-current='true'] {
+  background: var(--surface-selected);
+  box-shadow: inset 3px 0 var(--accent);
+}
+b {
+  overflow: hidden;
+  font-weight: var(--weight-strong);
+  text-overflow: ellipsis;
+  white-space: nowrap;
+}
+small {
+  grid-column: 2 / -1;
+}
+small,
+time {
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
+.open svg {
+  color: var(--state-risk);
+}
+.settled svg {
+  color: var(--state-ok);
+}
 </style>

@@ -19,20 +19,51 @@ const tellFailure = useFailure()
 const time = useTime()
 const toasts = useToasts()
 const where = () => ({ clusterId: props.clusterId, nodeId: props.conflict.nodeIds[0] ?? '', key: props.conflict.key })
-const { value: siblings, failure: unread, refresh } = usePolled((signal) => client.call('conflicts.siblings', where(), { signal }))
-const versions = computed<readonly VersionView[]>((shown) => inSteadyOrder(shown ?? [], (siblings.value ?? props.conflict).versions))
+const {
+  value: siblings,
+  failure: unread,
+  refresh,
+} = usePolled((signal) => client.call('conflicts.siblings', where(), { signal }))
+const versions = computed<readonly VersionView[]>((shown) =>
+  inSteadyOrder(shown ?? [], (siblings.value ?? props.conflict).versions),
+)
 
 /** The id of a version, NEW, or null if nothing is chosen. */
 const choice = ref<string | null>(null)
 const text = ref('')
 /** A version came after the choice was made: it is not replaced until the person has seen it. */
 const hasNews = ref(false)
-watch(versions, (now, before) => { hasNews.value ||= choice.value !== null && now.some(({ id }) => !before.some((each) => each.id === id)) })
-watch(choice, (now) => { if (now === NEW) text.value ||= versions.value.flatMap(({ value }) => (value?.isText && value.isWhole ? [value.text] : [])).join('\n') })
-const isReady = computed(() => siblings.value !== null && !hasNews.value && (choice.value === NEW || versions.value.some(({ id }) => id === choice.value)))
+watch(versions, (now, before) => {
+  hasNews.value ||= choice.value !== null && now.some(({ id }) => !before.some((each) => each.id === id))
+})
+watch(choice, (now) => {
+  if (now === NEW)
+    text.value ||= versions.value
+      .flatMap(({ value }) => (value?.isText && value.isWhole ? [value.text] : []))
+      .join('\n')
+})
+const isReady = computed(
+  () =>
+    siblings.value !== null &&
+    !hasNews.value &&
+    (choice.value === NEW || versions.value.some(({ id }) => id === choice.value)),
+)
 
-const { run, busy, failure: unwritten } = useRequest((signal) =>
-  client.call('conflicts.merge', { ...where(), context: siblings.value?.context ?? '', choice: choice.value === NEW ? { text: text.value } : { keep: choice.value ?? '' } }, { signal }))
+const {
+  run,
+  busy,
+  failure: unwritten,
+} = useRequest((signal) =>
+  client.call(
+    'conflicts.merge',
+    {
+      ...where(),
+      context: siblings.value?.context ?? '',
+      choice: choice.value === NEW ? { text: text.value } : { keep: choice.value ?? '' },
+    },
+    { signal },
+  ),
+)
 async function write(): Promise<void> {
   if (!isReady.value || busy.value || (await run())?.ok !== true) return
   choice.value = null
@@ -47,10 +78,23 @@ async function edit(): Promise<void> {
   await nextTick()
   editor.value?.focus()
 }
-useKeys(() => t('conflicts.merge'), () => (time.isLive ? [
-  ...versions.value.slice(0, 9).map(({ id }, at) => ({ keys: String(at + 1), text: t('conflicts.keep', { number: at + 1 }), run: () => (choice.value = id) })),
-  { keys: 'E', text: t('conflicts.newValue'), run: () => void edit() }, { keys: 'Mod+Enter', text: t('conflicts.write'), everywhere: true, run: () => void write() },
-] : []))
+useKeys(
+  () => t('conflicts.merge'),
+  () =>
+    time.isLive
+      ? [
+          ...versions.value
+            .slice(0, 9)
+            .map(({ id }, at) => ({
+              keys: String(at + 1),
+              text: t('conflicts.keep', { number: at + 1 }),
+              run: () => (choice.value = id),
+            })),
+          { keys: 'E', text: t('conflicts.newValue'), run: () => void edit() },
+          { keys: 'Mod+Enter', text: t('conflicts.write'), everywhere: true, run: () => void write() },
+        ]
+      : [],
+)
 </script>
 
 <template>
@@ -58,23 +102,61 @@ useKeys(() => t('conflicts.merge'), () => (time.isLive ? [
   <Panel class="merge" :heading="t('conflicts.merge')" :note="t('conflicts.mergeNote')">
     <form @submit.prevent="write">
       <div class="line" role="radiogroup" :aria-label="t('conflicts.merge')">
-        <label v-for="({ id }, at) of versions" :key="id"><input v-model="choice" type="radio" name="choice" :value="id">{{ t('conflicts.keep', { number: at + 1 }) }}</label>
-        <label><input v-model="choice" type="radio" name="choice" :value="NEW">{{ t('conflicts.newValue') }}</label>
+        <label v-for="({ id }, at) of versions" :key="id"
+          ><input v-model="choice" type="radio" name="choice" :value="id" />{{
+            t('conflicts.keep', { number: at + 1 })
+          }}</label
+        >
+        <label><input v-model="choice" type="radio" name="choice" :value="NEW" />{{ t('conflicts.newValue') }}</label>
       </div>
-      <TextInput v-if="choice === NEW" ref="editor" v-model="text" mono :rows="3" :label="t('conflicts.columns.value')" :maxlength="CONFLICT_LIMITS.valueBytesMax" />
-      <Notice v-if="hasNews" severity="warning">{{ t('conflicts.news') }}<template #actions><Button size="s" @press="hasNews = false">{{ t('conflicts.seen') }}</Button></template></Notice>
+      <TextInput
+        v-if="choice === NEW"
+        ref="editor"
+        v-model="text"
+        mono
+        :rows="3"
+        :label="t('conflicts.columns.value')"
+        :maxlength="CONFLICT_LIMITS.valueBytesMax"
+      />
+      <Notice v-if="hasNews" severity="warning"
+        >{{ t('conflicts.news')
+        }}<template #actions
+          ><Button size="s" @press="hasNews = false">{{ t('conflicts.seen') }}</Button></template
+        ></Notice
+      >
       <Notice v-if="siblings?.more">{{ t('conflicts.moreSiblings') }}</Notice>
       <FailureNotice v-if="unread" :words="tellFailure(unread)" :title="t('conflicts.stale')" />
       <FailureNotice v-if="unwritten" :words="tellFailure(unwritten)" :title="t('conflicts.unconfirmed')" />
-      <div class="line"><Button variant="primary" type="submit" :busy="busy" :disabled="!isReady">{{ t('conflicts.write') }}</Button><KeyHint keys="Mod+Enter" /></div>
+      <div class="line">
+        <Button variant="primary" type="submit" :busy="busy" :disabled="!isReady">{{ t('conflicts.write') }}</Button
+        ><KeyHint keys="Mod+Enter" />
+      </div>
     </form>
   </Panel>
 </template>
 
 <style scoped>
-.merge { flex: none; }
-form { display: grid; gap: var(--space-3); }
-.line { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2) var(--space-4); }
-label { display: flex; align-items: center; gap: 6px; min-height: 24px; }
-input { margin: 0; accent-color: var(--accent); }
+.merge {
+  flex: none;
+}
+form {
+  display: grid;
+  gap: var(--space-3);
+}
+.line {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2) var(--space-4);
+}
+label {
+  display: flex;
+  align-items: center;
+  gap: 6px;
+  min-height: 24px;
+}
+input {
+  margin: 0;
+  accent-color: var(--accent);
+}
 </style>

@@ -16,6 +16,15 @@ const time = useTime()
 </template>
 
 <style scoped>
-.page { display: grid; grid-template: minmax(0, 1fr) / minmax(0, 1fr); min-height: 100%; padding: var(--space-3) var(--space-4); }
-@media (min-width: 900px) { .page { height: 100%; } }
+.page {
+  display: grid;
+  grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+  min-height: 100%;
+  padding: var(--space-3) var(--space-4);
+}
+@media (min-width: 900px) {
+  .page {
+    height: 100%;
+  }
+}
 </style>

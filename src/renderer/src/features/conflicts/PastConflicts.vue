@@ -10,19 +10,39 @@ const props = defineProps<{ clusterId: string }>()
 const { t } = useI18n()
 const { moment } = useClusterMoment(() => props.clusterId)
 const derivation = useDerivation(() => props.clusterId)
-const rows = computed(() => (derivation.value?.topology.nodes ?? []).map(({ id, name, stale }) =>
-  ({ id, name, said: stale ? undefined : moment.value?.observations.find(({ nodeId }) => nodeId === id)?.groups[0]?.store?.conflicts })))
+const rows = computed(() =>
+  (derivation.value?.topology.nodes ?? []).map(({ id, name, stale }) => ({
+    id,
+    name,
+    said: stale
+      ? undefined
+      : moment.value?.observations.find(({ nodeId }) => nodeId === id)?.groups[0]?.store?.conflicts,
+  })),
+)
 </script>
 
 <template>
   <Panel :heading="t('conflicts.then')" :note="t('conflicts.thenNote')" flush>
     <table>
-      <thead><tr><th v-for="key of ['consensus.matrix.who', 'leaderless.open', 'conflicts.which', 'leaderless.settled']" :key="key" scope="col">{{ t(key) }}</th></tr></thead>
+      <thead>
+        <tr>
+          <th
+            v-for="key of ['consensus.matrix.who', 'leaderless.open', 'conflicts.which', 'leaderless.settled']"
+            :key="key"
+            scope="col"
+          >
+            {{ t(key) }}
+          </th>
+        </tr>
+      </thead>
       <tbody>
         <tr v-for="{ id, name, said } of rows" :key="id">
           <th scope="row">{{ name }}</th>
           <td><Figure :value="said?.open ?? unknown('unreachable')" /></td>
-          <td class="mono">{{ said?.keys.map(({ key, versions }) => `${key} (${versions})`).join(', ') }}{{ said && said.open > said.keys.length ? ', …' : '' }}</td>
+          <td class="mono">
+            {{ said?.keys.map(({ key, versions }) => `${key} (${versions})`).join(', ')
+            }}{{ said && said.open > said.keys.length ? ', …' : '' }}
+          </td>
           <td><Figure :value="said?.settled ?? unknown('unreachable')" /></td>
         </tr>
       </tbody>

@@ -2,7 +2,14 @@ import { expect, test } from 'vitest'
 import type { VersionView } from '../../../../contract/conflicts'
 import { inSteadyOrder, verdictOf } from './model'
 
-const at = (nodeId: string, atMs: number): VersionView => ({ id: `${nodeId}:1`, nodeId, atMs, clientId: 'c', stamp: 1, value: null })
+const at = (nodeId: string, atMs: number): VersionView => ({
+  id: `${nodeId}:1`,
+  nodeId,
+  atMs,
+  clientId: 'c',
+  stamp: 1,
+  value: null,
+})
 const [first, second, third] = [at('n1', 10), at('n2', 20), at('n3', 30)]
 
 test('an older version that arrives late takes no number away from those that are shown', () => {
@@ -10,6 +17,11 @@ test('an older version that arrives late takes no number away from those that ar
 })
 
 test('a winner that was written earlier by the clocks is not called the later one', () => {
-  const why = (winner: VersionView): string => verdictOf({ key: 'k', outcome: 'later-stamp', sinceMs: 40, versions: [first, third], winner, nodeIds: [] }, (key, { span }) => `${key} ${span}`, String)
+  const why = (winner: VersionView): string =>
+    verdictOf(
+      { key: 'k', outcome: 'later-stamp', sinceMs: 40, versions: [first, third], winner, nodeIds: [] },
+      (key, { span }) => `${key} ${span}`,
+      String,
+    )
   expect([third, first].map(why)).toEqual(['conflicts.verdicts.later-stamp 20', 'conflicts.verdicts.against-clocks 20'])
 })

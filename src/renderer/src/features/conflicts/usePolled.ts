@@ -13,7 +13,9 @@ export function usePolled<Value>(ask: (signal: AbortSignal) => Promise<Result<Va
     const result = await run()
     if (result !== null) failure.value = result.ok ? null : result.error
   }
-  useEvery(ASK_EVERY_MS, () => { if (!busy.value) void refresh() })
+  useEvery(ASK_EVERY_MS, () => {
+    if (!busy.value) void refresh()
+  })
   void refresh()
   return { value, failure, refresh }
 }

@@ -6,28 +6,52 @@ import { unknown, type NodeObservation } from '../../../../core/observation'
 import type { StoreDerivation, TopologyNode } from '../../../../core/observe'
 import { Figure, Panel } from '../../ui'
 
-const props = defineProps<{ store: StoreDerivation; members: readonly TopologyNode[]; observations: readonly NodeObservation[] }>()
+const props = defineProps<{
+  store: StoreDerivation
+  members: readonly TopologyNode[]
+  observations: readonly NodeObservation[]
+}>()
 const COLUMNS = ['open', 'settled', 'kept', 'hash'] as const
 const { t } = useI18n()
 const rule = computed(() => {
-  const { read, write, onOneDisk: { length: voters } } = props.store
+  const {
+    read,
+    write,
+    onOneDisk: { length: voters },
+  } = props.store
   return t(read + write > voters ? 'leaderless.meet' : 'leaderless.miss', { read, write, voters })
 })
-const rows = computed(() => props.members.map(({ id, name, stale }) => {
-  const said = stale ? undefined : props.observations.find(({ nodeId }) => nodeId === id)
-  const { conflicts, kept } = said?.groups[0]?.store ?? {}
-  return { id, name, open: conflicts?.open, settled: conflicts?.settled, kept: kept?.updates, hash: said?.extras['appliedHash']?.toString() }
-}))
+const rows = computed(() =>
+  props.members.map(({ id, name, stale }) => {
+    const said = stale ? undefined : props.observations.find(({ nodeId }) => nodeId === id)
+    const { conflicts, kept } = said?.groups[0]?.store ?? {}
+    return {
+      id,
+      name,
+      open: conflicts?.open,
+      settled: conflicts?.settled,
+      kept: kept?.updates,
+      hash: said?.extras['appliedHash']?.toString(),
+    }
+  }),
+)
 </script>
 
 <template>
   <Panel :heading="t('leaderless.heading')" :note="t('leaderless.merge')" flush>
     <table>
-      <thead><tr><th scope="col">{{ t('consensus.matrix.who') }}</th><th v-for="column of COLUMNS" :key="column" scope="col" class="end">{{ t(`leaderless.${column}`) }}</th></tr></thead>
+      <thead>
+        <tr>
+          <th scope="col">{{ t('consensus.matrix.who') }}</th>
+          <th v-for="column of COLUMNS" :key="column" scope="col" class="end">{{ t(`leaderless.${column}`) }}</th>
+        </tr>
+      </thead>
       <tbody>
         <tr v-for="row of rows" :key="row.id">
           <th scope="row">{{ row.name }}</th>
-          <td v-for="column of COLUMNS" :key="column" class="end" :class="{ mono: column === 'hash' }"><Figure :value="row[column] ?? unknown('unreachable')" /></td>
+          <td v-for="column of COLUMNS" :key="column" class="end" :class="{ mono: column === 'hash' }">
+            <Figure :value="row[column] ?? unknown('unreachable')" />
+          </td>
         </tr>
       </tbody>
     </table>
@@ -36,8 +60,20 @@ const rows = computed(() => props.members.map(({ id, name, stale }) => {
 </template>
 
 <style scoped>
-table { width: 100%; table-layout: fixed; }
-tr { border-bottom: 1px solid var(--line); }
-th, td, p { padding: var(--space-2) var(--space-3); text-align: start; }
-.end { text-align: end; }
+table {
+  width: 100%;
+  table-layout: fixed;
+}
+tr {
+  border-bottom: 1px solid var(--line);
+}
+th,
+td,
+p {
+  padding: var(--space-2) var(--space-3);
+  text-align: start;
+}
+.end {
+  text-align: end;
+}
 </style>

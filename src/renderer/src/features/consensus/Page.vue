@@ -25,69 +25,154 @@ const { moment, status, failure } = useClusterMoment(() => props.clusterId)
 const SPANS_MS = [5 * 60_000, 15 * 60_000, 60 * 60_000] as const
 const spanMs = ref<number>(SPANS_MS[0])
 const range = useTimeRange(spanMs, props.clusterId, false)
-const recorded = useTimeline(props.clusterId, range, computed(() => (time.isLive ? moment.value : null)), computed(() => time.isLive))
+const recorded = useTimeline(
+  props.clusterId,
+  range,
+  computed(() => (time.isLive ? moment.value : null)),
+  computed(() => time.isLive),
+)
 const members = computed(() => derivation.value?.topology.nodes ?? [])
 const nameOf = (id: string): string => members.value.find((member) => member.id === id)?.name ?? id
 const listOf = (ids: readonly string[]): string => new Intl.ListFormat(locale.value).format(ids.map(nameOf))
-const lanes = computed(() => (recorded.timeline.value ? lanesOf(recorded.timeline.value, members.value, range.value) : []))
+const lanes = computed(() =>
+  recorded.timeline.value ? lanesOf(recorded.timeline.value, members.value, range.value) : [],
+)
 const route = computed(() => derivation.value?.configuration?.route)
 const hasPrimary = computed(() => derivation.value?.rule === 'primary')
-const roleWords = computed(() => (route.value ? `route.${route.value}.roles` : hasPrimary.value ? 'standbys.roles' : 'consensus.kinds'))
+const roleWords = computed(() =>
+  route.value ? `route.${route.value}.roles` : hasPrimary.value ? 'standbys.roles' : 'consensus.kinds',
+)
 const changes = computed(() => (route.value ? takeoversIn : electionsIn)(lanes.value))
 
 const store = computed(() => derivation.value?.store)
 const deciders = computed(() => derivation.value?.configuration?.group)
 const isLeaderless = computed(() => store.value !== undefined || derivation.value?.rule === 'last-view')
-const changeWords = computed(() => (route.value || hasPrimary.value ? `route.${route.value ?? 'star'}.changes` : 'consensus.timeline.elections'))
+const changeWords = computed(() =>
+  route.value || hasPrimary.value ? `route.${route.value ?? 'star'}.changes` : 'consensus.timeline.elections',
+)
 const timelineNote = computed(() => {
   if (isLeaderless.value) return t('leaderless.none')
   if (recorded.failure.value) return ''
-  return recorded.pending.value || !derivation.value ? t('page.loading') : t(changeWords.value, { count: changes.value }, changes.value)
+  return recorded.pending.value || !derivation.value
+    ? t('page.loading')
+    : t(changeWords.value, { count: changes.value }, changes.value)
 })
 
 const scope = ref<Scope>('tail')
 const scale = computed(() => positionScale(derivation.value?.positions ?? [], scope.value))
-const fenceKind = computed(() => (derivation.value && 'value' in derivation.value.fence ? derivation.value.fence.value.kind : undefined))
+const fenceKind = computed(() =>
+  derivation.value && 'value' in derivation.value.fence ? derivation.value.fence.value.kind : undefined,
+)
 const nowMs = computed(() => derivation.value?.atMs ?? time.atMs)
 const stateText = computed(() => (derivation.value ? say(derivation.value.sentence) : ''))
 </script>
 
 <template>
   <div class="page">
-    <FailureNotice v-if="status === 'unavailable'" :words="failure && tellFailure(failure)" :title="t('page.momentUnavailable')" />
-    <Panel :heading="t(store ? 'leaderless.timeline' : route ? 'route.timeline' : 'consensus.timeline.heading')" :note="timelineNote">
+    <FailureNotice
+      v-if="status === 'unavailable'"
+      :words="failure && tellFailure(failure)"
+      :title="t('page.momentUnavailable')"
+    />
+    <Panel
+      :heading="t(store ? 'leaderless.timeline' : route ? 'route.timeline' : 'consensus.timeline.heading')"
+      :note="timelineNote"
+    >
       <template #tools>
         <ul class="key" aria-hidden="true">
-          <li v-if="!isLeaderless"><i class="lead" />{{ t(`${roleWords}.leading`) }}</li><li v-if="!isLeaderless"><i class="follow" />{{ t(`${roleWords}.following`) }}</li>
-          <li v-if="!isLeaderless && !hasPrimary && !deciders"><i class="stand" />{{ t('consensus.kinds.candidate') }}</li><li><i class="gone" />{{ t('consensus.kinds.unreachable') }}</li>
+          <li v-if="!isLeaderless"><i class="lead" />{{ t(`${roleWords}.leading`) }}</li>
+          <li v-if="!isLeaderless"><i class="follow" />{{ t(`${roleWords}.following`) }}</li>
+          <li v-if="!isLeaderless && !hasPrimary && !deciders">
+            <i class="stand" />{{ t('consensus.kinds.candidate') }}
+          </li>
+          <li><i class="gone" />{{ t('consensus.kinds.unreachable') }}</li>
         </ul>
-        <Segmented v-model="spanMs" :label="t('page.range')" :options="SPANS_MS.map((span) => ({ value: span, text: t(`page.spans.${span / 60_000}`) }))" />
+        <Segmented
+          v-model="spanMs"
+          :label="t('page.range')"
+          :options="SPANS_MS.map((span) => ({ value: span, text: t(`page.spans.${span / 60_000}`) }))"
+        />
       </template>
-      <FailureNotice v-if="recorded.failure.value" :words="tellFailure(recorded.failure.value)" :title="t('consensus.timeline.unavailable')">
+      <FailureNotice
+        v-if="recorded.failure.value"
+        :words="tellFailure(recorded.failure.value)"
+        :title="t('consensus.timeline.unavailable')"
+      >
         <template #actions><Button size="s" @press="recorded.retry">{{ t('page.retry') }}</Button></template>
       </FailureNotice>
       <LoadingState v-else-if="!recorded.timeline.value || (!derivation && status === 'loading')" :rows="3" />
-      <EpochTimelineView v-else :lanes="lanes" :route="route" :range="range" :moment-ms="time.viewMs" :pending="recorded.pending.value" @seek="time.goTo" />
+      <EpochTimelineView
+        v-else
+        :lanes="lanes"
+        :route="route"
+        :range="range"
+        :moment-ms="time.viewMs"
+        :pending="recorded.pending.value"
+        @seek="time.goTo"
+      />
     </Panel>
     <Panel :heading="t('consensus.matrix.heading')" :note="t('consensus.matrix.note')" flush>
       <LoadingState v-if="!derivation && status === 'loading'" :rows="3" />
-      <EmptyState v-else-if="!derivation || derivation.matrix.rows.length === 0" :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
+      <EmptyState
+        v-else-if="!derivation || derivation.matrix.rows.length === 0"
+        :title="t('page.nothingHeard')"
+        :text="t('page.nothingHeardHint')"
+      />
       <template v-else>
-        <MatrixTable :matrix="derivation.matrix" :now-ms="nowMs" :no-leader="NO_LEADER" :fence-kind="fenceKind" :route="route" />
+        <MatrixTable
+          :matrix="derivation.matrix"
+          :now-ms="nowMs"
+          :no-leader="NO_LEADER"
+          :fence-kind="fenceKind"
+          :route="route"
+        />
         <p class="verdict" :class="{ differs: derivation.disagreements.length > 0 }">
-          <template v-if="derivation.disagreements.length === 0">{{ derivation.margin.answering < 2 ? t('consensus.matrix.alone') : t('consensus.matrix.agree') }}</template>
+          <template v-if="derivation.disagreements.length === 0">{{
+            derivation.margin.answering < 2 ? t('consensus.matrix.alone') : t('consensus.matrix.agree')
+          }}</template>
           <template v-for="one of derivation.disagreements" v-else :key="one.about">
-            <b>{{ t(`consensus.about.${one.about}`) }}</b> {{ one.views.map((view) => t('consensus.matrix.view', { value: view.value === NO_LEADER ? t('consensus.matrix.noLeader') : view.value, members: listOf(view.nodeIds) }, view.nodeIds.length)).join('; ') }}<br>
+            <b>{{ t(`consensus.about.${one.about}`) }}</b>
+            {{
+              one.views
+                .map((view) =>
+                  t(
+                    'consensus.matrix.view',
+                    {
+                      value: view.value === NO_LEADER ? t('consensus.matrix.noLeader') : view.value,
+                      members: listOf(view.nodeIds),
+                    },
+                    view.nodeIds.length,
+                  ),
+                )
+                .join('; ')
+            }}<br />
           </template>
         </p>
       </template>
     </Panel>
-    <Panel v-if="deciders" :heading="t('route.belongs.configuration-group')" :note="t('route.belongs.votes', { ...deciders.margin })" flush>
+    <Panel
+      v-if="deciders"
+      :heading="t('route.belongs.configuration-group')"
+      :note="t('route.belongs.votes', { ...deciders.margin })"
+      flush
+    >
       <MatrixTable :matrix="deciders.matrix" :now-ms="nowMs" :no-leader="NO_LEADER" fence-kind="raft-term" />
     </Panel>
     <Convergence v-if="store" :store="store" :members="members" :observations="moment?.observations ?? []" />
-    <Panel v-else :heading="t('consensus.positions.heading')" :note="scale ? t('consensus.positions.note', { lineage: scale.lineage }) : ''">
-      <template #tools><Segmented v-model="scope" :label="t('consensus.positions.scope')" :options="[{ value: 'tail', text: t('consensus.positions.tail') }, { value: 'whole', text: t('consensus.positions.whole') }]" /></template>
+    <Panel
+      v-else
+      :heading="t('consensus.positions.heading')"
+      :note="scale ? t('consensus.positions.note', { lineage: scale.lineage }) : ''"
+    >
+      <template #tools
+        ><Segmented
+          v-model="scope"
+          :label="t('consensus.positions.scope')"
+          :options="[
+            { value: 'tail', text: t('consensus.positions.tail') },
+            { value: 'whole', text: t('consensus.positions.whole') },
+          ]"
+      /></template>
       <LoadingState v-if="!moment && status === 'loading'" :rows="3" />
       <PositionBars v-else-if="scale" :scale="scale" />
       <EmptyState v-else :title="t('consensus.positions.none')" :text="stateText" />
@@ -96,14 +181,56 @@ const stateText = computed(() => (derivation.value ? say(derivation.value.senten
 </template>
 
 <style scoped>
-.page { display: flex; flex-direction: column; gap: var(--space-4); padding: var(--space-4); }
-.key { display: flex; flex-wrap: wrap; gap: 0 var(--space-3); margin-right: var(--space-3); font-size: var(--text-s); color: var(--text-2); }
-.key i { display: inline-block; width: 16px; margin-right: 5px; }
-.lead { height: 11px; background: var(--text-2); border-radius: 2px; vertical-align: -1px; }
-.follow { height: 5px; background: color-mix(in srgb, var(--text-2) 42%, var(--surface-2)); vertical-align: 2px; }
-.stand { height: 11px; background: repeating-linear-gradient(45deg, var(--text-2) 0 2px, transparent 2px 5px); vertical-align: -1px; }
-.gone { border-top: 2px dotted var(--state-lost); vertical-align: 3px; }
-.verdict { padding: var(--space-2) var(--space-3); font-size: var(--text-s); color: var(--text-3); }
-.verdict.differs { color: var(--state-lost); }
-@media (max-width: 900px) { .key { display: none; } }
+.page {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-4);
+  padding: var(--space-4);
+}
+.key {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 0 var(--space-3);
+  margin-right: var(--space-3);
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
+.key i {
+  display: inline-block;
+  width: 16px;
+  margin-right: 5px;
+}
+.lead {
+  height: 11px;
+  background: var(--text-2);
+  border-radius: 2px;
+  vertical-align: -1px;
+}
+.follow {
+  height: 5px;
+  background: color-mix(in srgb, var(--text-2) 42%, var(--surface-2));
+  vertical-align: 2px;
+}
+.stand {
+  height: 11px;
+  background: repeating-linear-gradient(45deg, var(--text-2) 0 2px, transparent 2px 5px);
+  vertical-align: -1px;
+}
+.gone {
+  border-top: 2px dotted var(--state-lost);
+  vertical-align: 3px;
+}
+.verdict {
+  padding: var(--space-2) var(--space-3);
+  font-size: var(--text-s);
+  color: var(--text-3);
+}
+.verdict.differs {
+  color: var(--state-lost);
+}
+@media (max-width: 900px) {
+  .key {
+    display: none;
+  }
+}
 </style>

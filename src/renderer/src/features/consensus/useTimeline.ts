@@ -17,7 +17,12 @@ const LIMITS = {
   holeMs: 2_500,
 } as const
 
-export function useTimeline(clusterId: string, range: Readonly<Ref<TimeRange>>, live: Readonly<Ref<ClusterMoment | null>>, isLive: Readonly<Ref<boolean>>) {
+export function useTimeline(
+  clusterId: string,
+  range: Readonly<Ref<TimeRange>>,
+  live: Readonly<Ref<ClusterMoment | null>>,
+  isLive: Readonly<Ref<boolean>>,
+) {
   const client = useConsole()
   const group = useShownGroup().value
   const timeline = shallowRef<EpochTimeline | null>(null)
@@ -30,7 +35,8 @@ export function useTimeline(clusterId: string, range: Readonly<Ref<TimeRange>>, 
   let arrived: ClusterMoment[] = []
 
   function show(): void {
-    if (builder && covered) timeline.value = builder.until(isLive.value ? Math.max(range.value.toMs, covered.untilMs) : range.value.toMs)
+    if (builder && covered)
+      timeline.value = builder.until(isLive.value ? Math.max(range.value.toMs, covered.untilMs) : range.value.toMs)
   }
   async function fetchRange(): Promise<void> {
     run?.abort()
@@ -44,7 +50,17 @@ export function useTimeline(clusterId: string, range: Readonly<Ref<TimeRange>>, 
     arrived = []
     let building: TimelineBuilder | null = null
     for (let page = 0; page < LIMITS.pagesMax && from < until; page += 1) {
-      const result = await client.call('history.recording', { clusterId, fromMs: from, toMs: until, changesMax: LIMITS.changesMax, ...(group && { groupId: group.groupId }) }, { signal: mine.signal })
+      const result = await client.call(
+        'history.recording',
+        {
+          clusterId,
+          fromMs: from,
+          toMs: until,
+          changesMax: LIMITS.changesMax,
+          ...(group && { groupId: group.groupId }),
+        },
+        { signal: mine.signal },
+      )
       if (run !== mine) return
       if (!result.ok) {
         pending.value = false
@@ -68,14 +84,19 @@ export function useTimeline(clusterId: string, range: Readonly<Ref<TimeRange>>, 
     for (const observation of moment.observations) builder.add(observation)
     covered.untilMs = Math.max(covered.untilMs, moment.atMs)
   }
-  watch(live, (moment) => {
-    if (!moment || !isLive.value || document.hidden) return
-    if (covered && !pending.value && moment.atMs - covered.untilMs > LIMITS.holeMs) void fetchRange()
-    take(moment)
-  }, { flush: 'post' })
+  watch(
+    live,
+    (moment) => {
+      if (!moment || !isLive.value || document.hidden) return
+      if (covered && !pending.value && moment.atMs - covered.untilMs > LIMITS.holeMs) void fetchRange()
+      take(moment)
+    },
+    { flush: 'post' },
+  )
   watch([range, isLive], ([next, nowLive], before) => {
     const [, wasLive] = before
-    const inside = covered !== null && next.fromMs >= covered.fromMs && (nowLive ? wasLive : next.toMs <= covered.untilMs)
+    const inside =
+      covered !== null && next.fromMs >= covered.fromMs && (nowLive ? wasLive : next.toMs <= covered.untilMs)
     if (inside) show()
     else if (!pending.value || !nowLive || !wasLive) void fetchRange()
   })

@@ -22,16 +22,34 @@ const what = computed(() => {
   const said = say(props.event.sentence)
   return i18n.te(`events.alerts.${props.event.kind}`) ? t(`events.alerts.${props.event.kind}`, { what: said }) : said
 })
-const kindText = computed(() => (isNewPrimary(props.event.sentence) ? t('standbys.newPrimary') : i18n.te(`events.kinds.${props.event.kind}`) ? t(`events.kinds.${props.event.kind}`) : props.event.kind))
+const kindText = computed(() =>
+  isNewPrimary(props.event.sentence)
+    ? t('standbys.newPrimary')
+    : i18n.te(`events.kinds.${props.event.kind}`)
+      ? t(`events.kinds.${props.event.kind}`)
+      : props.event.kind,
+)
 const severity = computed(() => props.event.severity)
 const words = computed(() => ({ goTo: t('events.goTo'), severity: t(`alerts.severity.${severity.value}`) }))
 </script>
 
 <template>
-  <button type="button" class="event" :class="[event.severity, { day, current }]" :title="words.goTo" @click="emit('open', event.atMs)">
+  <button
+    type="button"
+    class="event"
+    :class="[event.severity, { day, current }]"
+    :title="words.goTo"
+    @click="emit('open', event.atMs)"
+  >
     <span class="date">{{ day ? dayText : '' }}</span>
-    <time class="at mono" :datetime="new Date(event.atMs).toISOString()">{{ format.clock(event.atMs) }}<small>.{{ millis }}</small></time>
-    <span class="mark"><component :is="icon" :size="14" aria-hidden="true" /><span class="visually-hidden">{{ words.severity }}</span></span>
+    <time class="at mono" :datetime="new Date(event.atMs).toISOString()"
+      >{{ format.clock(event.atMs) }}<small>.{{ millis }}</small></time
+    >
+    <span class="mark"
+      ><component :is="icon" :size="14" aria-hidden="true" /><span class="visually-hidden">{{
+        words.severity
+      }}</span></span
+    >
     <span class="who">{{ name ?? '' }}</span>
     <span class="what">{{ what }}</span>
     <span class="kind">{{ kindText }}</span>
@@ -39,19 +57,77 @@ const words = computed(() => ({ goTo: t('events.goTo'), severity: t(`alerts.seve
 </template>
 
 <style scoped>
-.event { display: grid; grid-template-columns: 58px 104px 18px 72px minmax(0, 1fr) auto; gap: var(--space-2); align-items: center; width: 100%; height: 30px; padding: 0 var(--space-4); border: 0; border-top: 1px solid transparent; background: none; text-align: left; }
-.event:hover { background: var(--surface-hover); }
-.event.current { background: var(--past-soft); }
-.event.day { border-top-color: var(--line-strong); }
-.event:focus-visible { outline-offset: -2px; }
-.date { white-space: nowrap; font-size: var(--text-s); font-weight: var(--weight-medium); color: var(--text-2); }
-.at { color: var(--text-2); }
-.at small { font-size: smaller; }
-.mark { color: var(--text-3); }
-.who { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; font-weight: var(--weight-medium); }
-.what { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; }
-.kind { font-size: var(--text-s); color: var(--text-3); white-space: nowrap; }
-.warning .mark { color: var(--state-risk); }
-.critical .mark, .critical .what { color: var(--state-lost); }
-@media (max-width: 760px) { .event { grid-template-columns: 58px 72px 16px minmax(0, 1fr); } .who, .kind, .at small { display: none; } }
+.event {
+  display: grid;
+  grid-template-columns: 58px 104px 18px 72px minmax(0, 1fr) auto;
+  gap: var(--space-2);
+  align-items: center;
+  width: 100%;
+  height: 30px;
+  padding: 0 var(--space-4);
+  border: 0;
+  border-top: 1px solid transparent;
+  background: none;
+  text-align: left;
+}
+.event:hover {
+  background: var(--surface-hover);
+}
+.event.current {
+  background: var(--past-soft);
+}
+.event.day {
+  border-top-color: var(--line-strong);
+}
+.event:focus-visible {
+  outline-offset: -2px;
+}
+.date {
+  white-space: nowrap;
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+  color: var(--text-2);
+}
+.at {
+  color: var(--text-2);
+}
+.at small {
+  font-size: smaller;
+}
+.mark {
+  color: var(--text-3);
+}
+.who {
+  overflow: hidden;
+  text-overflow: ellipsis;
+  white-space: nowrap;
+  font-weight: var(--weight-medium);
+}
+.what {
+  overflow: hidden;
+  text-overflow: ellipsis;
+  white-space: nowrap;
+}
+.kind {
+  font-size: var(--text-s);
+  color: var(--text-3);
+  white-space: nowrap;
+}
+.warning .mark {
+  color: var(--state-risk);
+}
+.critical .mark,
+.critical .what {
+  color: var(--state-lost);
+}
+@media (max-width: 760px) {
+  .event {
+    grid-template-columns: 58px 72px 16px minmax(0, 1fr);
+  }
+  .who,
+  .kind,
+  .at small {
+    display: none;
+  }
+}
 </style>

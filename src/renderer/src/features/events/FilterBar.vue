@@ -22,28 +22,102 @@ function toggleGroup(group: KindGroup): void {
 
 <template>
   <div class="filters" role="group" :aria-label="t('events.filters')">
-    <TextInput ref="text" class="text" type="search" :model-value="filters.text" :label="t('events.text')" :placeholder="t('events.textPlaceholder')" :maxlength="200" @update:model-value="filters = { ...filters, text: $event }" />
+    <TextInput
+      ref="text"
+      class="text"
+      type="search"
+      :model-value="filters.text"
+      :label="t('events.text')"
+      :placeholder="t('events.textPlaceholder')"
+      :maxlength="200"
+      @update:model-value="filters = { ...filters, text: $event }"
+    />
     <ul class="chips" :aria-label="t('events.severity')">
-      <li v-for="severity of SEVERITIES" :key="severity"><button type="button" class="chip" :class="severity" :aria-pressed="filters.severities.includes(severity)" @click="filters = { ...filters, severities: toggled(filters.severities, severity) }">{{ t(`alerts.severity.${severity}`) }}</button></li>
+      <li v-for="severity of SEVERITIES" :key="severity">
+        <button
+          type="button"
+          class="chip"
+          :class="severity"
+          :aria-pressed="filters.severities.includes(severity)"
+          @click="filters = { ...filters, severities: toggled(filters.severities, severity) }"
+        >
+          {{ t(`alerts.severity.${severity}`) }}
+        </button>
+      </li>
     </ul>
     <ul class="chips" :aria-label="t('events.kind')">
-      <li v-for="group of KIND_GROUP_NAMES" :key="group"><button type="button" class="chip" :aria-pressed="hasGroup(group)" @click="toggleGroup(group)">{{ t(`events.groups.${group}`) }}</button></li>
+      <li v-for="group of KIND_GROUP_NAMES" :key="group">
+        <button type="button" class="chip" :aria-pressed="hasGroup(group)" @click="toggleGroup(group)">
+          {{ t(`events.groups.${group}`) }}
+        </button>
+      </li>
     </ul>
     <ul v-if="members.length > 0 && members.length <= 12" class="chips" :aria-label="t('events.member')">
-      <li v-for="member of members" :key="member.id"><button type="button" class="chip" :aria-pressed="filters.nodeIds.includes(member.id)" @click="filters = { ...filters, nodeIds: toggled(filters.nodeIds, member.id) }">{{ member.name }}</button></li>
+      <li v-for="member of members" :key="member.id">
+        <button
+          type="button"
+          class="chip"
+          :aria-pressed="filters.nodeIds.includes(member.id)"
+          @click="filters = { ...filters, nodeIds: toggled(filters.nodeIds, member.id) }"
+        >
+          {{ member.name }}
+        </button>
+      </li>
     </ul>
-    <Button v-if="isFiltering(filters)" size="s" variant="quiet" @press="filters = NO_FILTERS"><template #icon><X :size="13" aria-hidden="true" /></template>{{ t('events.clear') }}</Button>
+    <Button v-if="isFiltering(filters)" size="s" variant="quiet" @press="filters = NO_FILTERS"
+      ><template #icon><X :size="13" aria-hidden="true" /></template>{{ t('events.clear') }}</Button
+    >
   </div>
 </template>
 
 <style scoped>
-.filters { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2) var(--space-4); }
-.text { width: 200px; }
-.chips { display: flex; flex-wrap: wrap; gap: var(--space-1); }
-.chip { height: var(--control-s); padding: 0 9px; font-size: var(--text-s); color: var(--text-2); background: var(--surface-2); border: 1px solid var(--line-control); border-radius: var(--radius-round); }
-.chip:hover { background: var(--surface-hover); }
-.chip[aria-pressed='true'] { color: var(--on-accent); background: var(--accent); border-color: var(--accent); }
-.chip[aria-pressed='true']::before { content: '✓ '; }
+.filters {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2) var(--space-4);
+}
+.text {
+  width: 200px;
+}
+.chips {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-1);
+}
+.chip {
+  height: var(--control-s);
+  padding: 0 9px;
+  font-size: var(--text-s);
+  color: var(--text-2);
+  background: var(--surface-2);
+  border: 1px solid var(--line-control);
+  border-radius: var(--radius-round);
+}
+.chip:hover {
+  background: var(--surface-hover);
+}
+.chip[aria-pressed='true'] {
+  color: var(--on-accent);
+  background: var(--accent);
+  border-color: var(--accent);
+}
+.chip[aria-pressed='true']::before {
+  content: '✓ ';
+}
 /* In a low window the list comes first: the filters stay in one row. */
-@media (max-height: 520px) { .filters { flex-wrap: nowrap; overflow-x: auto; padding: 3px; margin: -3px; } .filters > * { flex: none; } .chips { flex-wrap: nowrap; } }
+@media (max-height: 520px) {
+  .filters {
+    flex-wrap: nowrap;
+    overflow-x: auto;
+    padding: 3px;
+    margin: -3px;
+  }
+  .filters > * {
+    flex: none;
+  }
+  .chips {
+    flex-wrap: nowrap;
+  }
+}
 </style>

@@ -25,10 +25,37 @@ const words = useIncidentWords()
 </template>
 
 <style scoped>
-.incident { display: flex; align-items: center; height: 30px; padding-right: var(--space-4); border-block: 1px solid var(--line); white-space: nowrap; }
-button { display: flex; flex: 1; align-items: center; gap: var(--space-2); min-width: 0; height: 100%; padding: 0 var(--space-4); border: 0; background: none; font-weight: var(--weight-strong); }
-button:focus-visible { outline-offset: -2px; }
-[aria-expanded='true'] > svg { rotate: 90deg; }
-.said { overflow: hidden; text-overflow: ellipsis; }
-a { font-size: var(--text-s); }
+.incident {
+  display: flex;
+  align-items: center;
+  height: 30px;
+  padding-right: var(--space-4);
+  border-block: 1px solid var(--line);
+  white-space: nowrap;
+}
+button {
+  display: flex;
+  flex: 1;
+  align-items: center;
+  gap: var(--space-2);
+  min-width: 0;
+  height: 100%;
+  padding: 0 var(--space-4);
+  border: 0;
+  background: none;
+  font-weight: var(--weight-strong);
+}
+button:focus-visible {
+  outline-offset: -2px;
+}
+[aria-expanded='true'] > svg {
+  rotate: 90deg;
+}
+.said {
+  overflow: hidden;
+  text-overflow: ellipsis;
+}
+a {
+  font-size: var(--text-s);
+}
 </style>

@@ -22,7 +22,8 @@ const format = useFormat()
 const toasts = useToasts()
 const derivation = useDerivation(() => props.clusterId)
 const members = computed(() => derivation.value?.topology.nodes ?? [])
-const nameOf = (id: string | null): string | null => (id === null ? null : (members.value.find((node) => node.id === id)?.name ?? id))
+const nameOf = (id: string | null): string | null =>
+  id === null ? null : (members.value.find((node) => node.id === id)?.name ?? id)
 
 const ROW_PX = 30
 const OVERSCAN_ROWS = 4
@@ -31,7 +32,9 @@ const filters = shallowRef<Filters>(NO_FILTERS)
 const scroller = useTemplateRef<HTMLElement>('scroller')
 const atTop = ref(true)
 const paused = ref(false)
-/** A row was opened: the list stays as it is and shows where the time bar stands, so that one can go on from row to row. */
+/**
+ * A row was opened: the list stays as it is and shows where the time bar stands, so that one can go on from row to row.
+ */
 const heldMs = ref<number | null>(null)
 const untilMs = (): number | null => (time.viewMs === null ? null : Math.max(time.viewMs, heldMs.value ?? 0))
 const events = useEvents(props.clusterId, filters, untilMs, () => atTop.value && !paused.value)
@@ -41,14 +44,25 @@ void incidents.read(props.clusterId, 0, null)
 const foldedIds = shallowRef<readonly string[]>([])
 const lines = computed(() => linesOf(rows.value, incidents.of(props.clusterId), foldedIds.value))
 
-const virtual = useVirtualizer(computed(() => ({
-  count: lines.value.length, getScrollElement: () => scroller.value, estimateSize: () => ROW_PX, overscan: OVERSCAN_ROWS,
-})))
-const items = computed(() => virtual.value.getVirtualItems().map((item) => ({ ...item, line: lines.value.at(item.index) })))
+const virtual = useVirtualizer(
+  computed(() => ({
+    count: lines.value.length,
+    getScrollElement: () => scroller.value,
+    estimateSize: () => ROW_PX,
+    overscan: OVERSCAN_ROWS,
+  })),
+)
+const items = computed(() =>
+  virtual.value.getVirtualItems().map((item) => ({ ...item, line: lines.value.at(item.index) })),
+)
 /** Rows that scroll in take over the elements of rows that scroll out. */
-const elements = computed<number>((before = 0) => (items.value.length > before ? items.value.length + OVERSCAN_ROWS + 1 : before))
+const elements = computed<number>((before = 0) =>
+  items.value.length > before ? items.value.length + OVERSCAN_ROWS + 1 : before,
+)
 /** The newest row at or before the moment shown. */
-const currentId = computed(() => (time.viewMs === null ? null : (rows.value.find((row) => row.atMs <= (time.viewMs ?? 0))?.id ?? null)))
+const currentId = computed(() =>
+  time.viewMs === null ? null : (rows.value.find((row) => row.atMs <= (time.viewMs ?? 0))?.id ?? null),
+)
 
 function onScroll(): void {
   const element = scroller.value
@@ -73,7 +87,11 @@ async function exportAs(kind: string): Promise<void> {
   if (!result.ok) return toasts.fail(t('events.exportFailed'), result.error)
   const saved = await saveFile(`events-${props.clusterId}.${kind}`, result.value.text)
   if (!saved.ok) return toasts.fail(t('page.saveFailed'), saved.error)
-  if (saved.value.path !== null) toasts.show(t('events.exported', { rows: format.value.number(result.value.rows) }, result.value.rows), result.value.truncated ? t('events.truncated') : undefined)
+  if (saved.value.path !== null)
+    toasts.show(
+      t('events.exported', { rows: format.value.number(result.value.rows) }, result.value.rows),
+      result.value.truncated ? t('events.truncated') : undefined,
+    )
 }
 function onKey(event: KeyboardEvent): void {
   const step = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0
@@ -86,10 +104,20 @@ function onKey(event: KeyboardEvent): void {
   requestAnimationFrame(() => scroller.value?.querySelector<HTMLElement>(`[data-index="${next}"] button`)?.focus())
 }
 const bar = useTemplateRef<{ focus(): void }>('bar')
-useKeys(() => t('events.title'), () => [
-  { keys: '/', text: t('events.keys.filter'), run: (event) => { event.preventDefault(); bar.value?.focus() } },
-  { keys: 'P', text: t('events.keys.pause'), run: () => (paused.value ? toTop() : (paused.value = true)) },
-])
+useKeys(
+  () => t('events.title'),
+  () => [
+    {
+      keys: '/',
+      text: t('events.keys.filter'),
+      run: (event) => {
+        event.preventDefault()
+        bar.value?.focus()
+      },
+    },
+    { keys: 'P', text: t('events.keys.pause'), run: () => (paused.value ? toTop() : (paused.value = true)) },
+  ],
+)
 </script>
 
 <template>
@@ -97,25 +125,86 @@ useKeys(() => t('events.title'), () => [
     <header class="bar">
       <FilterBar ref="bar" v-model="filters" :members="members" />
       <span class="space" />
-      <Button v-if="time.isLive" size="s" variant="quiet" :aria-pressed="paused" @press="paused ? toTop() : (paused = true)">{{ paused ? t('events.resume') : t('events.pause') }}</Button>
-      <DropdownMenu :entries="[{ id: 'csv', text: 'CSV' }, { id: 'ndjson', text: 'NDJSON' }]" :heading="t('events.exportHint')" @choose="exportAs">
+      <Button
+        v-if="time.isLive"
+        size="s"
+        variant="quiet"
+        :aria-pressed="paused"
+        @press="paused ? toTop() : (paused = true)"
+        >{{ paused ? t('events.resume') : t('events.pause') }}</Button
+      >
+      <DropdownMenu
+        :entries="[
+          { id: 'csv', text: 'CSV' },
+          { id: 'ndjson', text: 'NDJSON' },
+        ]"
+        :heading="t('events.exportHint')"
+        @choose="exportAs"
+      >
         <template #trigger><Button size="s">{{ t('events.export') }}…</Button></template>
       </DropdownMenu>
     </header>
-    <FailureNotice v-if="events.failure.value" :words="tellFailure(events.failure.value)" :title="t('events.unavailable')">
+    <FailureNotice
+      v-if="events.failure.value"
+      :words="tellFailure(events.failure.value)"
+      :title="t('events.unavailable')"
+    >
       <template #actions><Button size="s" @press="events.retry">{{ t('page.retry') }}</Button></template>
     </FailureNotice>
     <p v-if="events.list.value.waiting.length > 0" class="waiting" role="status">
-      <Button size="s" variant="primary" @press="toTop"><template #icon><ArrowUp :size="13" aria-hidden="true" /></template>{{ t('events.waiting', { count: events.list.value.waiting.length }, events.list.value.waiting.length) }}</Button>
+      <Button size="s" variant="primary" @press="toTop"
+        ><template #icon><ArrowUp :size="13" aria-hidden="true" /></template
+        >{{
+          t('events.waiting', { count: events.list.value.waiting.length }, events.list.value.waiting.length)
+        }}</Button
+      >
     </p>
     <LoadingState v-if="rows.length === 0 && events.loading.value" class="pad" :rows="8" />
-    <EmptyState v-else-if="rows.length === 0 && isFiltering(filters)" :icon="SearchX" :title="t('events.noneMatch')"><Button @press="filters = NO_FILTERS">{{ t('events.clear') }}</Button></EmptyState>
-    <EmptyState v-else-if="rows.length === 0 && !events.failure.value" :icon="History" :title="t('events.none')" :text="t('events.noneHint')" />
-    <div v-else ref="scroller" class="scroller" role="region" tabindex="-1" :aria-label="t('events.title')" @scroll.passive="onScroll" @keydown="onKey">
+    <EmptyState v-else-if="rows.length === 0 && isFiltering(filters)" :icon="SearchX" :title="t('events.noneMatch')"
+      ><Button @press="filters = NO_FILTERS">{{ t('events.clear') }}</Button></EmptyState
+    >
+    <EmptyState
+      v-else-if="rows.length === 0 && !events.failure.value"
+      :icon="History"
+      :title="t('events.none')"
+      :text="t('events.noneHint')"
+    />
+    <div
+      v-else
+      ref="scroller"
+      class="scroller"
+      role="region"
+      tabindex="-1"
+      :aria-label="t('events.title')"
+      @scroll.passive="onScroll"
+      @keydown="onKey"
+    >
       <ul class="rows" :style="{ height: `${virtual.getTotalSize()}px` }">
-        <li v-for="{ line, ...item } of items" :key="item.index % elements" class="row" :class="line?.incident?.need" :data-index="item.index" :aria-setsize="lines.length" :aria-posinset="item.index + 1" :style="{ transform: `translateY(${item.start}px)` }">
-          <EventRow v-if="line?.event" :event="line.event" :name="nameOf(line.event.nodeId)" :day="line.day" :current="line.event.id === currentId" @open="open" />
-          <IncidentRow v-else-if="line" :incident="line.incident" :view-ms="time.viewMs" :folded="foldedIds.includes(line.incident.id)" @toggle="foldedIds = toggled(foldedIds, $event)" />
+        <li
+          v-for="{ line, ...item } of items"
+          :key="item.index % elements"
+          class="row"
+          :class="line?.incident?.need"
+          :data-index="item.index"
+          :aria-setsize="lines.length"
+          :aria-posinset="item.index + 1"
+          :style="{ transform: `translateY(${item.start}px)` }"
+        >
+          <EventRow
+            v-if="line?.event"
+            :event="line.event"
+            :name="nameOf(line.event.nodeId)"
+            :day="line.day"
+            :current="line.event.id === currentId"
+            @open="open"
+          />
+          <IncidentRow
+            v-else-if="line"
+            :incident="line.incident"
+            :view-ms="time.viewMs"
+            :folded="foldedIds.includes(line.incident.id)"
+            @toggle="foldedIds = toggled(foldedIds, $event)"
+          />
         </li>
       </ul>
       <p v-if="events.list.value.more" class="end">{{ t('page.loading') }}</p>
@@ -125,16 +214,63 @@ useKeys(() => t('events.title'), () => [
 </template>
 
 <style scoped>
-.page { position: relative; display: flex; flex-direction: column; height: 100%; min-height: 300px; }
-.bar { display: flex; align-items: flex-start; gap: var(--space-2); padding: var(--space-2) var(--space-4); border-bottom: 1px solid var(--line); }
-.bar > :first-child { min-width: 0; }
-.space { flex: 1; }
-.pad { padding: var(--space-4); }
-.scroller { flex: 1; min-height: 0; overflow-y: auto; overflow-anchor: none; }
-.rows { position: relative; }
-.row { position: absolute; inset: 0 0 auto; height: 30px; contain: size layout; }
-.needs-you, .watch { background: var(--surface-2); box-shadow: inset 3px 0 var(--state-risk); }
-.needs-you { box-shadow: inset 3px 0 var(--state-lost); }
-.waiting { position: absolute; z-index: 1; left: 50%; bottom: var(--space-4); transform: translateX(-50%); }
-.end { padding: var(--space-2); text-align: center; font-size: var(--text-s); color: var(--text-3); }
+.page {
+  position: relative;
+  display: flex;
+  flex-direction: column;
+  height: 100%;
+  min-height: 300px;
+}
+.bar {
+  display: flex;
+  align-items: flex-start;
+  gap: var(--space-2);
+  padding: var(--space-2) var(--space-4);
+  border-bottom: 1px solid var(--line);
+}
+.bar > :first-child {
+  min-width: 0;
+}
+.space {
+  flex: 1;
+}
+.pad {
+  padding: var(--space-4);
+}
+.scroller {
+  flex: 1;
+  min-height: 0;
+  overflow-y: auto;
+  overflow-anchor: none;
+}
+.rows {
+  position: relative;
+}
+.row {
+  position: absolute;
+  inset: 0 0 auto;
+  height: 30px;
+  contain: size layout;
+}
+.needs-you,
+.watch {
+  background: var(--surface-2);
+  box-shadow: inset 3px 0 var(--state-risk);
+}
+.needs-you {
+  box-shadow: inset 3px 0 var(--state-lost);
+}
+.waiting {
+  position: absolute;
+  z-index: 1;
+  left: 50%;
+  bottom: var(--space-4);
+  transform: translateX(-50%);
+}
+.end {
+  padding: var(--space-2);
+  text-align: center;
+  font-size: var(--text-s);
+  color: var(--text-3);
+}
 </style>

@@ -18,11 +18,23 @@ const LIMITS = {
 const EFFECTS = new Set(kindsOf(['leadership', 'members', 'links', 'quorum', 'faults']))
 const endOf = ({ untilMs }: Incident): number => untilMs ?? Number.MAX_SAFE_INTEGER
 
-/** An incident that lists the event has it. Else it goes to a disturbance of that time: one of its member, or the newest. */
+/**
+ * An incident that lists the event has it. Else it goes to a disturbance of that time: one of its member, or the
+ * newest.
+ */
 function incidentOf({ atMs, kind, nodeId, sentence }: RecordedEvent, near: readonly Incident[]): Incident | null {
-  const listing = near.find(({ parts }) => parts.some((part) => (part.kind === 'alert' || part.atMs === atMs) && part.sentence.key === sentence.key && diff(part.sentence, sentence) === undefined))
+  const listing = near.find(({ parts }) =>
+    parts.some(
+      (part) =>
+        (part.kind === 'alert' || part.atMs === atMs) &&
+        part.sentence.key === sentence.key &&
+        diff(part.sentence, sentence) === undefined,
+    ),
+  )
   if (listing || !EFFECTS.has(kind)) return listing ?? null
-  const lasting = near.filter((each) => atMs <= endOf(each) && each.parts.some((part) => part.kind !== 'alert' && part.kind !== 'unseen'))
+  const lasting = near.filter(
+    (each) => atMs <= endOf(each) && each.parts.some((part) => part.kind !== 'alert' && part.kind !== 'unseen'),
+  )
   return lasting.find(({ nodeIds }) => nodeId !== null && nodeIds.includes(nodeId)) ?? lasting[0] ?? null
 }
 
@@ -33,12 +45,17 @@ export interface Lines {
 }
 
 /** `events` are newest first. The events of an incident stand together, at the place of its newest one. */
-export function linesOf(events: readonly RecordedEvent[], incidents: readonly Incident[], foldedIds: readonly string[]): Lines {
+export function linesOf(
+  events: readonly RecordedEvent[],
+  incidents: readonly Incident[],
+  foldedIds: readonly string[],
+): Lines {
   const older = incidents.toSorted((one, other) => endOf(one) - endOf(other))
   let near: Incident[] = []
   const owners = new Map<RecordedEvent, Incident>()
   for (const event of events) {
-    for (let next = older.at(-1); next && endOf(next) + LIMITS.lateMs >= event.atMs; next = older.at(-1)) near = [...near, ...older.splice(-1)].sort((one, other) => other.sinceMs - one.sinceMs)
+    for (let next = older.at(-1); next && endOf(next) + LIMITS.lateMs >= event.atMs; next = older.at(-1))
+      near = [...near, ...older.splice(-1)].sort((one, other) => other.sinceMs - one.sinceMs)
     while (near[0] && near[0].sinceMs - LIMITS.earlyMs > event.atMs) near.shift()
     const owner = near.length > 0 && incidentOf(event, near)
     if (owner) owners.set(event, owner)
@@ -48,7 +65,8 @@ export function linesOf(events: readonly RecordedEvent[], incidents: readonly In
   for (const event of events) {
     const owner = owners.get(event)
     if (owner === undefined) order.push(event)
-    else if (groups.get(owner)?.[0] === event) for (const each of [owner, ...(foldedIds.includes(owner.id) ? [] : (groups.get(owner) ?? []))]) order.push(each)
+    else if (groups.get(owner)?.[0] === event)
+      for (const each of [owner, ...(foldedIds.includes(owner.id) ? [] : (groups.get(owner) ?? []))]) order.push(each)
   }
   function eventAbove(index: number): readonly RecordedEvent[] {
     const above = order[index - 1]

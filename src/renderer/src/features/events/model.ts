@@ -16,8 +16,13 @@ const TEXT_LENGTH_MAX = 200
 /** `untilMs` is where the time bar stands; null while live. */
 export function filterOf(clusterId: string, filters: Filters, untilMs: number | null): EventFilter {
   return {
-    clusterId, nodeIds: [...filters.nodeIds], kinds: [...filters.kinds], severities: [...filters.severities], text: filters.text.trim().slice(0, TEXT_LENGTH_MAX),
-    fromMs: null, toMs: untilMs === null ? null : Math.round(untilMs),
+    clusterId,
+    nodeIds: [...filters.nodeIds],
+    kinds: [...filters.kinds],
+    severities: [...filters.severities],
+    text: filters.text.trim().slice(0, TEXT_LENGTH_MAX),
+    fromMs: null,
+    toMs: untilMs === null ? null : Math.round(untilMs),
   }
 }
 
@@ -25,7 +30,8 @@ export function toggled<Item>(items: readonly Item[], item: Item): readonly Item
   return items.includes(item) ? items.filter((one) => one !== item) : [...items, item]
 }
 
-export const isFiltering = (filters: Filters): boolean => filters.kinds.length + filters.severities.length + filters.nodeIds.length > 0 || filters.text.trim() !== ''
+export const isFiltering = (filters: Filters): boolean =>
+  filters.kinds.length + filters.severities.length + filters.nodeIds.length > 0 || filters.text.trim() !== ''
 
 /** Rows kept in the window; the time bar and the filters reach older ones. */
 export const ROWS_MAX = 150_000
@@ -44,7 +50,11 @@ export const EMPTY_LIST: EventList = { rows: [], waiting: [], more: false }
 export function withPage(list: EventList, page: readonly RecordedEvent[], more: boolean): EventList {
   const fresh = new Map(page.map((row) => [row.id, row]))
   for (const { id } of list.rows) fresh.delete(id)
-  return { ...list, rows: list.rows.concat([...fresh.values()].slice(0, ROWS_MAX - list.rows.length)), more: more && list.rows.length + page.length < ROWS_MAX }
+  return {
+    ...list,
+    rows: list.rows.concat([...fresh.values()].slice(0, ROWS_MAX - list.rows.length)),
+    more: more && list.rows.length + page.length < ROWS_MAX,
+  }
 }
 
 /** One from the tail. While one reads further down, it waits, so that nothing moves under the eyes. */
@@ -58,7 +68,8 @@ export function withWaitingShown(list: EventList): EventList {
   return { ...list, rows: inOrder([...list.waiting, ...list.rows]).slice(0, ROWS_MAX), waiting: [] }
 }
 
-const inOrder = (rows: readonly RecordedEvent[]): readonly RecordedEvent[] => [...rows].sort((a, b) => b.atMs - a.atMs || b.id - a.id)
+const inOrder = (rows: readonly RecordedEvent[]): readonly RecordedEvent[] =>
+  [...rows].sort((a, b) => b.atMs - a.atMs || b.id - a.id)
 
 /** Whether a day begins with this row, going down the list. */
 export function startsDay(rows: readonly RecordedEvent[], index: number): boolean {
@@ -69,17 +80,45 @@ export function startsDay(rows: readonly RecordedEvent[], index: number): boolea
 
 /** Kinds by what they are about, for the filter. */
 export const KIND_GROUPS = {
-  leadership: ['leader-elected', 'leader-lost', 'no-leader', 'election-started', 'epoch-changed', 'role-changed', 'switchover'],
+  leadership: [
+    'leader-elected',
+    'leader-lost',
+    'no-leader',
+    'election-started',
+    'epoch-changed',
+    'role-changed',
+    'switchover',
+  ],
   members: ['node-down', 'node-up', 'node-ended', 'member-added', 'member-removed', 'version-changed'],
   links: ['link-down', 'link-up'],
   quorum: ['quorum-lost', 'quorum-regained', 'disagreement', 'agreement', 'misbehaviour', 'data-lost'],
   shards: ['groups-changed', 'slots-moved'],
-  alarms: ['alarm-raised', 'alarm-cleared', 'alert-fired', 'alert-resolved', 'alert-acknowledged', 'alert-silenced', 'alert-unsilenced'],
+  alarms: [
+    'alarm-raised',
+    'alarm-cleared',
+    'alert-fired',
+    'alert-resolved',
+    'alert-acknowledged',
+    'alert-silenced',
+    'alert-unsilenced',
+  ],
   faults: ['fault-injected', 'fault-removed', 'fault-healed', 'fault-node-ended'],
   operations: [
-    'operation-cluster-created', 'operation-cluster-attached', 'operation-cluster-detached', 'operation-cluster-started', 'operation-cluster-stopped', 'operation-load-started', 'operation-load-stopped',
-    'operation-members-changed', 'operation-options-changed', 'operation-shards-changed', 'operation-member-trusted', 'operation-probe',
-    'console-started', 'console-stopped', 'console-gap',
+    'operation-cluster-created',
+    'operation-cluster-attached',
+    'operation-cluster-detached',
+    'operation-cluster-started',
+    'operation-cluster-stopped',
+    'operation-load-started',
+    'operation-load-stopped',
+    'operation-members-changed',
+    'operation-options-changed',
+    'operation-shards-changed',
+    'operation-member-trusted',
+    'operation-probe',
+    'console-started',
+    'console-stopped',
+    'console-gap',
   ],
 } as const
 export type KindGroup = keyof typeof KIND_GROUPS

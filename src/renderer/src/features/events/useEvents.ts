@@ -7,7 +7,12 @@ import { EMPTY_LIST, filterOf, withArrival, withPage, withWaitingShown, type Eve
 const LIMITS = { pageRows: 1_000, settleMs: 200 } as const
 
 /** `untilMs` is null while live; `atTop` says whether arrivals may be shown at once. */
-export function useEvents(clusterId: string, filters: Readonly<Ref<Filters>>, untilMs: () => number | null, atTop: () => boolean) {
+export function useEvents(
+  clusterId: string,
+  filters: Readonly<Ref<Filters>>,
+  untilMs: () => number | null,
+  atTop: () => boolean,
+) {
   const client = useConsole()
   const list = shallowRef<EventList>(EMPTY_LIST)
   const loading = shallowRef(true)
@@ -22,12 +27,21 @@ export function useEvents(clusterId: string, filters: Readonly<Ref<Filters>>, un
     run?.abort()
     const mine = (run = new AbortController())
     loading.value = true
-    const result = await client.call('history.events', { filter: filter(), beforeId, limit: LIMITS.pageRows }, { signal: mine.signal })
+    const result = await client.call(
+      'history.events',
+      { filter: filter(), beforeId, limit: LIMITS.pageRows },
+      { signal: mine.signal },
+    )
     if (run !== mine) return
     run = null
     loading.value = false
     failure.value = result.ok ? null : result.error
-    if (result.ok) list.value = withPage(beforeId === null ? { ...EMPTY_LIST, waiting: list.value.waiting } : list.value, result.value.events, result.value.more)
+    if (result.ok)
+      list.value = withPage(
+        beforeId === null ? { ...EMPTY_LIST, waiting: list.value.waiting } : list.value,
+        result.value.events,
+        result.value.more,
+      )
   }
   function restart(): void {
     closeTail?.()
@@ -54,7 +68,10 @@ export function useEvents(clusterId: string, filters: Readonly<Ref<Filters>>, un
     closeTail?.()
   })
   return {
-    list, loading, failure, dropped,
+    list,
+    loading,
+    failure,
+    dropped,
     more: async (): Promise<void> => {
       const last = list.value.rows.at(-1)
       if (list.value.more && !loading.value && last) await page(last.id)

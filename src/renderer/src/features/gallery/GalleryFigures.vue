@@ -1,7 +1,28 @@
 <script setup lang="ts">
-import { AgeText, Badge, ClaimText, EpochChip, Figure, KeyHint, Panel, Sparkline, StaleBadge, StateMark, type StateName } from '../../ui'
+import {
+  AgeText,
+  Badge,
+  ClaimText,
+  EpochChip,
+  Figure,
+  KeyHint,
+  Panel,
+  Sparkline,
+  StaleBadge,
+  StateMark,
+  type StateName,
+} from '../../ui'
 
-const STATES: readonly StateName[] = ['quorate', 'at-risk', 'no-quorum', 'starting', 'stopping', 'stopped', 'unknown', 'behind']
+const STATES: readonly StateName[] = [
+  'quorate',
+  'at-risk',
+  'no-quorum',
+  'starting',
+  'stopping',
+  'stopped',
+  'unknown',
+  'behind',
+]
 const TONES = ['neutral', 'accent', 'ok', 'risk', 'lost', 'unknown'] as const
 const now = Date.now()
 </script>
@@ -10,26 +31,54 @@ const now = Date.now()
   <Panel heading="StateMark, EpochChip, Badge">
     <div class="rows">
       <div class="row"><StateMark v-for="state in STATES" :key="state" :state="state" /></div>
-      <div class="row"><EpochChip v-for="n in 9" :key="n" :value="n + 6" /><EpochChip :value="18446744073709551615n" bare /></div>
-      <div class="row"><Badge v-for="tone in TONES" :key="tone" :tone="tone">{{ tone }}</Badge><Badge v-for="tone in TONES" :key="`o${tone}`" :tone="tone" outline>{{ tone }}</Badge></div>
+      <div class="row">
+        <EpochChip v-for="n in 9" :key="n" :value="n + 6" /><EpochChip :value="18446744073709551615n" bare />
+      </div>
+      <div class="row">
+        <Badge v-for="tone in TONES" :key="tone" :tone="tone">{{ tone }}</Badge
+        ><Badge v-for="tone in TONES" :key="`o${tone}`" :tone="tone" outline>{{ tone }}</Badge>
+      </div>
     </div>
   </Panel>
   <Panel heading="Figure, ClaimText, AgeText, StaleBadge, Sparkline, KeyHint">
     <div class="rows">
       <div class="row">
-        <Figure :value="1234567" unit="ops/s" size="l" label="throughput" /><Figure value="3.42" unit="ms" size="m" label="p99" /><Figure :value="{ unknown: 'unreachable' }" size="l" label="lag" />
-        <Figure value="0.42" unit="ms" /><Figure :value="{ unknown: 'not-reported' }" /><Figure :value="9007199254740993n" />
+        <Figure :value="1234567" unit="ops/s" size="l" label="throughput" /><Figure
+          value="3.42"
+          unit="ms"
+          size="m"
+          label="p99"
+        /><Figure :value="{ unknown: 'unreachable' }" size="l" label="lag" />
+        <Figure value="0.42" unit="ms" /><Figure :value="{ unknown: 'not-reported' }" /><Figure
+          :value="9007199254740993n"
+        />
       </div>
       <div class="row">
-        <ClaimText :claim="{ value: 'n2', by: 'n1', atMs: now - 900 }" /><ClaimText :claim="{ value: 'n3', by: 'n2', atMs: now - 4000 }" /><ClaimText :claim="{ value: 4211, by: 'n3', atMs: now - 700 }" />
-        <ClaimText :claim="{ unknown: 'refused', by: 'n3', atMs: now }" /><AgeText :at-ms="now - 63000" /><StaleBadge :at-ms="now - 42000" />
-        <Sparkline :values="[1, 4, 2, null, 6, 3, 8]" label="lag" /><Sparkline :values="[3, 3, 4, 4, 4, 6, 6]" step label="epoch" /><KeyHint keys="Mod+Shift+P" /><KeyHint keys="ArrowLeft" />
+        <ClaimText :claim="{ value: 'n2', by: 'n1', atMs: now - 900 }" /><ClaimText
+          :claim="{ value: 'n3', by: 'n2', atMs: now - 4000 }"
+        /><ClaimText :claim="{ value: 4211, by: 'n3', atMs: now - 700 }" />
+        <ClaimText :claim="{ unknown: 'refused', by: 'n3', atMs: now }" /><AgeText :at-ms="now - 63000" /><StaleBadge
+          :at-ms="now - 42000"
+        />
+        <Sparkline :values="[1, 4, 2, null, 6, 3, 8]" label="lag" /><Sparkline
+          :values="[3, 3, 4, 4, 4, 6, 6]"
+          step
+          label="epoch"
+        /><KeyHint keys="Mod+Shift+P" /><KeyHint keys="ArrowLeft" />
       </div>
     </div>
   </Panel>
 </template>
 
 <style scoped>
-.rows { display: grid; gap: var(--space-4); }
-.row { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-3) var(--space-5); }
+.rows {
+  display: grid;
+  gap: var(--space-4);
+}
+.row {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-3) var(--space-5);
+}
 </style>

@@ -18,5 +18,11 @@ const { t } = useI18n()
 </template>
 
 <style scoped>
-.gallery { display: grid; gap: var(--space-4); max-width: 1200px; margin: 0 auto; padding: var(--space-4); }
+.gallery {
+  display: grid;
+  gap: var(--space-4);
+  max-width: 1200px;
+  margin: 0 auto;
+  padding: var(--space-4);
+}
 </style>

@@ -18,55 +18,128 @@ const { t } = useI18n()
 const [format, say, tellFailure] = [useFormat(), useSentence(), useFailure()]
 const { view, failure } = useGroupView(props.clusterId, () => props.groupId)
 const brief = computed(() => view.value?.derivation.groups[0])
-const nameOf = (id: string): string => [...(view.value?.moment.expected ?? []), ...(view.value?.moment.outsiders ?? [])].find((each) => each.id === id)?.name ?? id
-const members = computed(() => (brief.value?.members ?? []).map((member) => {
-  const said = view.value?.moment.observations.find(({ nodeId }) => nodeId === member.nodeId)
-  return { member, word: said?.groups[0], silence: said?.reachability === 'ok' ? t('groups.detail.saysNothing') : t('groups.cards.silent') }
-}))
+const nameOf = (id: string): string =>
+  [...(view.value?.moment.expected ?? []), ...(view.value?.moment.outsiders ?? [])].find((each) => each.id === id)
+    ?.name ?? id
+const members = computed(() =>
+  (brief.value?.members ?? []).map((member) => {
+    const said = view.value?.moment.observations.find(({ nodeId }) => nodeId === member.nodeId)
+    return {
+      member,
+      word: said?.groups[0],
+      silence: said?.reachability === 'ok' ? t('groups.detail.saysNothing') : t('groups.cards.silent'),
+    }
+  }),
+)
 const position = (at: Measured<Position>): string => (isUnknown(at) ? '–' : format.value.number(at.value))
-const leader = (id: Measured<string | null>): string => (isUnknown(id) ? '–' : id === null ? t('topology.said.nobody') : nameOf(id))
-const issue = computed(() => view.value?.derivation.issues.find(({ severity }) => severity === 'critical') ?? view.value?.derivation.issues[0])
+const leader = (id: Measured<string | null>): string =>
+  isUnknown(id) ? '–' : id === null ? t('topology.said.nobody') : nameOf(id)
+const issue = computed(
+  () =>
+    view.value?.derivation.issues.find(({ severity }) => severity === 'critical') ?? view.value?.derivation.issues[0],
+)
 </script>
 
 <template>
   <FailureNotice v-if="failure" :title="t('groups.unavailable')" :words="tellFailure(failure)" />
   <LoadingState v-else-if="!view || !brief" :rows="4" />
   <div v-else class="detail">
-    <p class="state"><NeedMark :need="brief.need" :state="view.derivation.state" :size-px="15" /><StateSentence :sentence="view.derivation.sentence" /></p>
+    <p class="state">
+      <NeedMark :need="brief.need" :state="view.derivation.state" :size-px="15" /><StateSentence
+        :sentence="view.derivation.sentence"
+      />
+    </p>
     <section>
       <h3>{{ t('groups.detail.said') }}</h3>
       <div v-for="{ member, word, silence } of members" :key="member.nodeId" class="member">
         <p class="who">
           <MemberMark :member="member" /><b>{{ member.name }}</b>
-          <span class="faint">{{ !word ? silence : isUnknown(word.role) ? '' : t(`drawing.roles.${word.role}`) }}</span><FenceChip v-if="word && !isUnknown(word.fence)" :fence="word.fence" />
+          <span class="faint">{{ !word ? silence : isUnknown(word.role) ? '' : t(`drawing.roles.${word.role}`) }}</span
+          ><FenceChip v-if="word && !isUnknown(word.fence)" :fence="word.fence" />
         </p>
         <dl v-if="word">
-          <dt>{{ t('topology.said.leader') }}</dt><dd>{{ leader(word.leaderId) }}</dd>
-          <template v-for="place of PLACES" :key="place"><dt>{{ t(`topology.said.${place}`) }}</dt><dd>{{ position(word.log[place]) }}</dd></template>
+          <dt>{{ t('topology.said.leader') }}</dt>
+          <dd>{{ leader(word.leaderId) }}</dd>
+          <template v-for="place of PLACES" :key="place"
+            ><dt>{{ t(`topology.said.${place}`) }}</dt>
+            <dd>{{ position(word.log[place]) }}</dd></template
+          >
         </dl>
       </div>
     </section>
     <template v-if="issue">
-      <section><h3>{{ t('groups.detail.cause') }}</h3><p>{{ say({ key: issue.cause, parameters: issue.sentence.parameters }) }}</p></section>
-      <section><h3>{{ t('groups.detail.advice') }}</h3><p>{{ say({ key: issue.advice, parameters: issue.sentence.parameters }) }}</p></section>
+      <section>
+        <h3>{{ t('groups.detail.cause') }}</h3>
+        <p>{{ say({ key: issue.cause, parameters: issue.sentence.parameters }) }}</p>
+      </section>
+      <section>
+        <h3>{{ t('groups.detail.advice') }}</h3>
+        <p>{{ say({ key: issue.advice, parameters: issue.sentence.parameters }) }}</p>
+      </section>
     </template>
     <p class="links">
-      <RouterLink v-for="name of ['consensus', 'replication']" :key="name" :to="{ name, params: { clusterId }, query: { group: groupId } }">{{ t(`shell.tabs.${name}`) }}</RouterLink>
+      <RouterLink
+        v-for="name of ['consensus', 'replication']"
+        :key="name"
+        :to="{ name, params: { clusterId }, query: { group: groupId } }"
+        >{{ t(`shell.tabs.${name}`) }}</RouterLink
+      >
     </p>
   </div>
 </template>
 
 <style scoped>
-.detail { display: flex; flex-direction: column; gap: var(--space-4); }
-.state { display: flex; align-items: flex-start; gap: var(--space-2); }
-.state > :first-child { margin-top: 2px; }
-h3 { margin-bottom: var(--space-1); }
-.member { padding: var(--space-2) 0; border-top: 1px solid var(--line); }
-.who { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); overflow-wrap: anywhere; }
-.who .faint { flex: 1; }
-b { font-weight: var(--weight-strong); }
-dl { display: grid; grid-template-columns: auto 1fr; gap: 1px var(--space-3); margin: var(--space-1) 0 0 22px; }
-dt { align-self: center; color: var(--text-3); font-size: var(--text-s); }
-dd { text-align: right; font-variant-numeric: tabular-nums; overflow-wrap: anywhere; }
-.links { display: flex; gap: var(--space-4); }
+.detail {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-4);
+}
+.state {
+  display: flex;
+  align-items: flex-start;
+  gap: var(--space-2);
+}
+.state > :first-child {
+  margin-top: 2px;
+}
+h3 {
+  margin-bottom: var(--space-1);
+}
+.member {
+  padding: var(--space-2) 0;
+  border-top: 1px solid var(--line);
+}
+.who {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+  overflow-wrap: anywhere;
+}
+.who .faint {
+  flex: 1;
+}
+b {
+  font-weight: var(--weight-strong);
+}
+dl {
+  display: grid;
+  grid-template-columns: auto 1fr;
+  gap: 1px var(--space-3);
+  margin: var(--space-1) 0 0 22px;
+}
+dt {
+  align-self: center;
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
+dd {
+  text-align: right;
+  font-variant-numeric: tabular-nums;
+  overflow-wrap: anywhere;
+}
+.links {
+  display: flex;
+  gap: var(--space-4);
+}
 </style>

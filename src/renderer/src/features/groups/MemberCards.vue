@@ -11,12 +11,31 @@ import { StateMark } from '../../ui'
 const props = defineProps<{ nodes: readonly TopologyNode[]; totals: GroupTotals; kind: GroupKind }>()
 const { t } = useI18n()
 const format = useFormat()
-const cards = computed(() => props.nodes.map(({ id, name, reachability, stale, isUnobserved }) => {
-  const { groups = 0, leads = 0, neededBy = 0 } = props.totals.members.find(({ nodeId }) => nodeId === id) ?? {}
-  const state = stale || isUnobserved ? 'unknown' as const : reachability === 'ok' ? 'quorate' as const : 'no-quorum' as const
-  const needs = t('groups.cards.needed', { count: format.value.number(neededBy), nouns: t(`groups.nouns.${props.kind}`, neededBy) }, neededBy)
-  return { id, name, groups, leads, state, isNeeded: state === 'quorate' && neededBy > 0, advice: state !== 'quorate' ? t('groups.cards.silent') : neededBy > 0 ? needs : t('groups.cards.free') }
-}))
+const cards = computed(() =>
+  props.nodes.map(({ id, name, reachability, stale, isUnobserved }) => {
+    const { groups = 0, leads = 0, neededBy = 0 } = props.totals.members.find(({ nodeId }) => nodeId === id) ?? {}
+    const state =
+      stale || isUnobserved
+        ? ('unknown' as const)
+        : reachability === 'ok'
+          ? ('quorate' as const)
+          : ('no-quorum' as const)
+    const needs = t(
+      'groups.cards.needed',
+      { count: format.value.number(neededBy), nouns: t(`groups.nouns.${props.kind}`, neededBy) },
+      neededBy,
+    )
+    return {
+      id,
+      name,
+      groups,
+      leads,
+      state,
+      isNeeded: state === 'quorate' && neededBy > 0,
+      advice: state !== 'quorate' ? t('groups.cards.silent') : neededBy > 0 ? needs : t('groups.cards.free'),
+    }
+  }),
+)
 </script>
 
 <template>
@@ -24,21 +43,62 @@ const cards = computed(() => props.nodes.map(({ id, name, reachability, stale, i
     <li v-for="card of cards" :key="card.id">
       <p class="head">
         <StateMark bare aria-hidden="true" :state="card.state" /><b>{{ card.name }}</b>
-        <span class="advice" :class="{ needed: card.isNeeded }"><Lock v-if="card.isNeeded" :size="12" aria-hidden="true" />{{ card.advice }}</span>
+        <span class="advice" :class="{ needed: card.isNeeded }"
+          ><Lock v-if="card.isNeeded" :size="12" aria-hidden="true" />{{ card.advice }}</span
+        >
       </p>
       <p class="figures">
-        <span>{{ t('groups.cards.leads') }} <b>{{ format.number(card.leads) }}</b></span><span>{{ t('groups.cards.memberOf') }} <b>{{ format.number(card.groups) }}</b></span>
+        <span>{{ t('groups.cards.leads') }} <b>{{ format.number(card.leads) }}</b></span
+        ><span>{{ t('groups.cards.memberOf') }} <b>{{ format.number(card.groups) }}</b></span>
       </p>
     </li>
   </ul>
 </template>
 
 <style scoped>
-.cards { display: grid; flex: none; grid-template-columns: repeat(auto-fit, minmax(min(100%, 260px), 1fr)); gap: var(--space-2); max-height: 150px; overflow-y: auto; }
-li { padding: var(--space-2) var(--space-3); border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); }
-.head { display: flex; flex-wrap: wrap; align-items: center; gap: 0 var(--space-2); overflow-wrap: anywhere; }
-b { color: var(--text-1); font-weight: var(--weight-strong); }
-.advice { display: inline-flex; align-items: center; gap: 4px; margin-left: auto; color: var(--text-3); font-size: var(--text-s); }
-.needed { color: var(--state-risk); font-weight: var(--weight-medium); }
-.figures { display: flex; gap: var(--space-3); margin-top: 2px; color: var(--text-2); font-size: var(--text-s); font-variant-numeric: tabular-nums; }
+.cards {
+  display: grid;
+  flex: none;
+  grid-template-columns: repeat(auto-fit, minmax(min(100%, 260px), 1fr));
+  gap: var(--space-2);
+  max-height: 150px;
+  overflow-y: auto;
+}
+li {
+  padding: var(--space-2) var(--space-3);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+}
+.head {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 0 var(--space-2);
+  overflow-wrap: anywhere;
+}
+b {
+  color: var(--text-1);
+  font-weight: var(--weight-strong);
+}
+.advice {
+  display: inline-flex;
+  align-items: center;
+  gap: 4px;
+  margin-left: auto;
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
+.needed {
+  color: var(--state-risk);
+  font-weight: var(--weight-medium);
+}
+.figures {
+  display: flex;
+  gap: var(--space-3);
+  margin-top: 2px;
+  color: var(--text-2);
+  font-size: var(--text-s);
+  font-variant-numeric: tabular-nums;
+}
 </style>

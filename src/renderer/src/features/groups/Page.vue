@@ -21,22 +21,48 @@ const totals = computed(() => derivation.value?.totals)
 const kind = computed(() => (totals.value && !derivation.value?.shards ? kindOf(totals.value) : 'data'))
 const members = useSteady(() => (derivation.value?.topology.nodes ?? []).map(({ id, name }) => ({ id, name })))
 const filter = shallowRef<Filter>({ text: '', only: null, order: 'worst' })
-const change = (part: Partial<Filter>): void => { filter.value = { ...filter.value, ...part } }
+const change = (part: Partial<Filter>): void => {
+  filter.value = { ...filter.value, ...part }
+}
 const chips = computed(() => [
   { only: null, count: totals.value?.total ?? 0 },
-  ...GROUP_CONDITIONS.map((only) => ({ only, count: totals.value?.conditions[only] ?? 0 })).filter(({ only, count }) => count > 0 || only === filter.value.only),
+  ...GROUP_CONDITIONS.map((only) => ({ only, count: totals.value?.conditions[only] ?? 0 })).filter(
+    ({ only, count }) => count > 0 || only === filter.value.only,
+  ),
 ])
-const orders = computed(() => (['worst', 'name'] as const).map((value) => ({ value, text: t(`groups.orders.${value}`) })))
+const orders = computed(() =>
+  (['worst', 'name'] as const).map((value) => ({ value, text: t(`groups.orders.${value}`) })),
+)
 
-const chosen = computed(() => (route.name === 'groups' && typeof route.query['group'] === 'string' ? route.query['group'] : null))
+const chosen = computed(() =>
+  route.name === 'groups' && typeof route.query['group'] === 'string' ? route.query['group'] : null,
+)
 const choose = (group: string | null): void => void router.replace({ query: group === null ? {} : { group } })
 useDrawerContent(chosen, () => choose(null))
 const field = useTemplateRef<{ focus(): void }>('field')
 const table = useTemplateRef<{ focus(): void }>('table')
-useKeys(() => t(`groups.tabs.${kind.value}`), () => [
-  { keys: '/', text: t('groups.filter'), run: (event) => { event.preventDefault(); field.value?.focus() } },
-  { keys: 'ArrowDown', shown: 'ArrowUp ArrowDown Enter', text: t('groups.keys'), run: (event) => { event.preventDefault(); table.value?.focus() } },
-])
+useKeys(
+  () => t(`groups.tabs.${kind.value}`),
+  () => [
+    {
+      keys: '/',
+      text: t('groups.filter'),
+      run: (event) => {
+        event.preventDefault()
+        field.value?.focus()
+      },
+    },
+    {
+      keys: 'ArrowDown',
+      shown: 'ArrowUp ArrowDown Enter',
+      text: t('groups.keys'),
+      run: (event) => {
+        event.preventDefault()
+        table.value?.focus()
+      },
+    },
+  ],
+)
 </script>
 
 <template>
@@ -46,28 +72,92 @@ useKeys(() => t(`groups.tabs.${kind.value}`), () => [
     <MemberCards :nodes="derivation.topology.nodes" :totals="totals" :kind="kind" />
     <div class="bar">
       <div class="chips" role="group" :aria-label="t('groups.chips.label')">
-        <button v-for="{ only, count } of chips" :key="only ?? ''" type="button" class="chip" :aria-pressed="filter.only === only" @click="change({ only })">
+        <button
+          v-for="{ only, count } of chips"
+          :key="only ?? ''"
+          type="button"
+          class="chip"
+          :aria-pressed="filter.only === only"
+          @click="change({ only })"
+        >
           {{ t(`groups.chips.${only ?? 'all'}`) }} <b>{{ format.number(count) }}</b>
         </button>
       </div>
-      <Segmented :model-value="filter.order" :label="t('groups.orders.label')" :options="orders" @update:model-value="change({ order: $event })" />
+      <Segmented
+        :model-value="filter.order"
+        :label="t('groups.orders.label')"
+        :options="orders"
+        @update:model-value="change({ order: $event })"
+      />
       <TextInput
-        ref="field" class="text" type="search" :model-value="filter.text" :label="t('groups.filter')" :placeholder="`${t('groups.filter')}  /`" :maxlength="200"
-        @update:model-value="change({ text: $event })" @enter="table?.focus()"
+        ref="field"
+        class="text"
+        type="search"
+        :model-value="filter.text"
+        :label="t('groups.filter')"
+        :placeholder="`${t('groups.filter')}  /`"
+        :maxlength="200"
+        @update:model-value="change({ text: $event })"
+        @enter="table?.focus()"
       />
     </div>
-    <GroupTable ref="table" :cluster-id="clusterId" :kind="kind" :is-sharded="derivation.shards !== undefined" :filter="filter" :members="members" :chosen="chosen" @open="choose" />
-    <Teleport v-if="chosen !== null" defer :to="DRAWER_TARGET"><GroupDetail :cluster-id="clusterId" :group-id="chosen" /></Teleport>
+    <GroupTable
+      ref="table"
+      :cluster-id="clusterId"
+      :kind="kind"
+      :is-sharded="derivation.shards !== undefined"
+      :filter="filter"
+      :members="members"
+      :chosen="chosen"
+      @open="choose"
+    />
+    <Teleport v-if="chosen !== null" defer :to="DRAWER_TARGET"
+      ><GroupDetail :cluster-id="clusterId" :group-id="chosen"
+    /></Teleport>
   </div>
 </template>
 
 <style scoped>
-.page { display: flex; flex-direction: column; gap: var(--space-3); height: 100%; min-height: 380px; padding: var(--space-3) var(--space-4) var(--space-4); }
-.bar, .chips { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); }
-.chips { margin-right: auto; }
-.chip { height: var(--control-s); padding: 0 10px; border: 1px solid var(--line-control); border-radius: var(--radius-round); background: var(--surface-2); color: var(--text-2); font-size: var(--text-s); font-variant-numeric: tabular-nums; }
-.chip:hover { background: var(--surface-hover); }
-.chip[aria-pressed='true'] { border-color: var(--accent); background: var(--accent); color: var(--on-accent); }
-.chip b { font-weight: var(--weight-strong); }
-.text { width: 180px; }
+.page {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+  height: 100%;
+  min-height: 380px;
+  padding: var(--space-3) var(--space-4) var(--space-4);
+}
+.bar,
+.chips {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+}
+.chips {
+  margin-right: auto;
+}
+.chip {
+  height: var(--control-s);
+  padding: 0 10px;
+  border: 1px solid var(--line-control);
+  border-radius: var(--radius-round);
+  background: var(--surface-2);
+  color: var(--text-2);
+  font-size: var(--text-s);
+  font-variant-numeric: tabular-nums;
+}
+.chip:hover {
+  background: var(--surface-hover);
+}
+.chip[aria-pressed='true'] {
+  border-color: var(--accent);
+  background: var(--accent);
+  color: var(--on-accent);
+}
+.chip b {
+  font-weight: var(--weight-strong);
+}
+.text {
+  width: 180px;
+}
 </style>

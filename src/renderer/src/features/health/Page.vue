@@ -36,76 +36,203 @@ const spanMs = ref<number>(SPANS_MIN[1] * 60_000)
 const isLeaderless = computed(() => derivation.value?.store !== undefined || derivation.value?.rule === 'last-view')
 const hasPrimary = computed(() => derivation.value?.rule === 'primary')
 const declared = useEngineRows(props.clusterId, () => percentile.value)
-const recent = computed(() => (declared.value ?? recentRows(percentile.value)).filter(({ issue }) => !isLeaderless.value || issue !== 'leader-changes'))
-const [rows, coming] = [useReported(props.clusterId, () => recent.value), useReported(props.clusterId, () => COMING_ROWS)]
+const recent = computed(() =>
+  (declared.value ?? recentRows(percentile.value)).filter(
+    ({ issue }) => !isLeaderless.value || issue !== 'leader-changes',
+  ),
+)
+const [rows, coming] = [
+  useReported(props.clusterId, () => recent.value),
+  useReported(props.clusterId, () => COMING_ROWS),
+]
 const reported = computed(() => [...rows.value, ...coming.value])
 const { titleOf } = useVitalWords(props.clusterId)
-const unreported = computed(() => new Intl.ListFormat(locale.value, { style: 'narrow' }).format((declared.value?.filter(({ own }) => own) ?? [...recent.value, ...COMING_ROWS]).filter((row) => !reported.value.includes(row)).map(titleOf)))
+const unreported = computed(() =>
+  new Intl.ListFormat(locale.value, { style: 'narrow' }).format(
+    (declared.value?.filter(({ own }) => own) ?? [...recent.value, ...COMING_ROWS])
+      .filter((row) => !reported.value.includes(row))
+      .map(titleOf),
+  ),
+)
 const range = useTimeRange(spanMs, props.clusterId)
 const { events, marks } = useMarks(props.clusterId, range)
 
 const opened = ref<string[] | null>(null)
 /** The first is folded when one too many is opened. */
 const open = computed({
-  get: () => (opened.value ?? declared.value?.map(({ id }) => id).toReversed() ?? OPEN_AT_FIRST).filter((id) => reported.value.some((row) => row.id === id)).slice(-LIMITS.chartsMax),
-  set: (ids) => { opened.value = ids },
+  get: () =>
+    (opened.value ?? declared.value?.map(({ id }) => id).toReversed() ?? OPEN_AT_FIRST)
+      .filter((id) => reported.value.some((row) => row.id === id))
+      .slice(-LIMITS.chartsMax),
+  set: (ids) => {
+    opened.value = ids
+  },
 })
 function toggle(id: string): void {
-  open.value = open.value.includes(id) ? open.value.filter((each) => each !== id) : [...open.value, id].slice(-LIMITS.chartsMax)
+  open.value = open.value.includes(id)
+    ? open.value.filter((each) => each !== id)
+    : [...open.value, id].slice(-LIMITS.chartsMax)
 }
 const { query } = useRoute()
 const asked = typeof query['row'] === 'string' ? query['row'] : null
 /** Rows open by themselves when they go beyond their limit. The user can fold them again. */
-const beyond = computed(() => [...rows.value, ...COMING_ROWS].filter(({ id, issue }) => id === asked || derivation.value?.issues.some(({ code }) => code === issue)).map(({ id }) => id))
-watch(beyond, (now, before) => {
-  const fresh = now.filter((id) => !before?.includes(id))
-  if (fresh.length > 0) open.value = [...open.value.filter((id) => !fresh.includes(id)), ...fresh].slice(-LIMITS.chartsMax)
-}, { immediate: true })
+const beyond = computed(() =>
+  [...rows.value, ...COMING_ROWS]
+    .filter(({ id, issue }) => id === asked || derivation.value?.issues.some(({ code }) => code === issue))
+    .map(({ id }) => id),
+)
+watch(
+  beyond,
+  (now, before) => {
+    const fresh = now.filter((id) => !before?.includes(id))
+    if (fresh.length > 0)
+      open.value = [...open.value.filter((id) => !fresh.includes(id)), ...fresh].slice(-LIMITS.chartsMax)
+  },
+  { immediate: true },
+)
 
 const members = computed(() => derivation.value?.topology.nodes ?? [])
 const turns = ref(0)
-const firstColumn = computed(() => (turns.value % Math.ceil(members.value.length / LIMITS.columnsMax)) * LIMITS.columnsMax)
+const firstColumn = computed(
+  () => (turns.value % Math.ceil(members.value.length / LIMITS.columnsMax)) * LIMITS.columnsMax,
+)
 const columns = computed(() => members.value.slice(firstColumn.value, firstColumn.value + LIMITS.columnsMax))
 const heads = computed(() => shortNames(columns.value.map(({ name }) => name)))
 const kept = ref<string | null>(null)
 const pointed = ref<string | null>(null)
-const shared = computed(() => ({ clusterId: props.clusterId, columns: columns.value, open: open.value, asked, lifted: pointed.value ?? kept.value, isWhole: scope.value === 'whole' }))
+const shared = computed(() => ({
+  clusterId: props.clusterId,
+  columns: columns.value,
+  open: open.value,
+  asked,
+  lifted: pointed.value ?? kept.value,
+  isWhole: scope.value === 'whole',
+}))
 
 const { range: past, forecast, text: forecastText } = useForecast(props.clusterId)
-const ahead = computed(() => ({ ...past.value, toMs: past.value.toMs + LIMITS.aheadTimes[(forecast.value?.fullAtMs ?? 0) > time.atMs ? 'trend' : 'none'] * (past.value.toMs - past.value.fromMs) }))
+const ahead = computed(() => ({
+  ...past.value,
+  toMs:
+    past.value.toMs +
+    LIMITS.aheadTimes[(forecast.value?.fullAtMs ?? 0) > time.atMs ? 'trend' : 'none'] *
+      (past.value.toMs - past.value.fromMs),
+}))
 const aheadMarks = computed((): readonly ChartMark[] => {
   const atMs = forecast.value?.fullAtMs ?? null
   const now = { atMs: time.nowMs, label: t('health.now'), text: t('health.now') }
-  return [...marks.value, now, ...(atMs === null ? [] : [{ atMs, label: forecastText.value, text: forecastText.value, tone: 'risk' } as const])]
+  return [
+    ...marks.value,
+    now,
+    ...(atMs === null ? [] : [{ atMs, label: forecastText.value, text: forecastText.value, tone: 'risk' } as const]),
+  ]
 })
 const outlook = computed(() => {
   if (forecast.value === null) return { text: forecastText.value, quota: null, lines: [] }
   const { used, quota, fullAtMs } = forecast.value
-  const lines: ChartSeries[] = [{ id: 'quota', label: t('health.quota'), colour: 'risk', dashed: true, points: [ahead.value.fromMs, ahead.value.toMs].map((x) => ({ x, y: quota })) }]
-  if (fullAtMs !== null) lines.push({ id: 'trend', label: t('health.trend'), colour: 'strong', dashed: true, points: [{ x: time.atMs, y: used }, { x: fullAtMs, y: quota }] })
-  return { text: t('health.ofQuota', { share: format.value.percent(used / quota), quota: format.value.bytes(quota), forecast: forecastText.value }), quota, lines }
+  const lines: ChartSeries[] = [
+    {
+      id: 'quota',
+      label: t('health.quota'),
+      colour: 'risk',
+      dashed: true,
+      points: [ahead.value.fromMs, ahead.value.toMs].map((x) => ({ x, y: quota })),
+    },
+  ]
+  if (fullAtMs !== null)
+    lines.push({
+      id: 'trend',
+      label: t('health.trend'),
+      colour: 'strong',
+      dashed: true,
+      points: [
+        { x: time.atMs, y: used },
+        { x: fullAtMs, y: quota },
+      ],
+    })
+  return {
+    text: t('health.ofQuota', {
+      share: format.value.percent(used / quota),
+      quota: format.value.bytes(quota),
+      forecast: forecastText.value,
+    }),
+    quota,
+    lines,
+  }
 })
 </script>
 
 <template>
   <div class="page">
     <div class="bar" role="toolbar" :aria-label="t('health.toolbar')">
-      <Segmented v-if="rows.some((row) => row.percentile)" v-model="percentile" :label="t('health.percentile')" :options="(['p50', 'p99'] as const).map((value) => ({ value, text: value }))" />
-      <Segmented v-model="scope" :label="t('health.lines')" :options="(['members', 'whole'] as const).map((value) => ({ value, text: t(`health.${value}`) }))" />
+      <Segmented
+        v-if="rows.some((row) => row.percentile)"
+        v-model="percentile"
+        :label="t('health.percentile')"
+        :options="(['p50', 'p99'] as const).map((value) => ({ value, text: value }))"
+      />
+      <Segmented
+        v-model="scope"
+        :label="t('health.lines')"
+        :options="(['members', 'whole'] as const).map((value) => ({ value, text: t(`health.${value}`) }))"
+      />
       <SpanChoice v-model="spanMs" :cluster-id="clusterId" />
-      <Button v-if="members.length > LIMITS.columnsMax" size="s" @press="turns += 1">{{ t('health.nextMembers', { from: firstColumn + 1, to: firstColumn + columns.length, count: members.length }) }}</Button>
-      <p class="legend" aria-hidden="true"><span v-for="kind of ['leader', 'risk', 'plain', 'silent']" :key="kind"><i :class="kind" />{{ t(kind === 'leader' && hasPrimary ? 'health.primaryNow' : `health.legend.${kind}`) }}</span></p>
+      <Button v-if="members.length > LIMITS.columnsMax" size="s" @press="turns += 1">{{
+        t('health.nextMembers', { from: firstColumn + 1, to: firstColumn + columns.length, count: members.length })
+      }}</Button>
+      <p class="legend" aria-hidden="true">
+        <span v-for="kind of ['leader', 'risk', 'plain', 'silent']" :key="kind"
+          ><i :class="kind" />{{
+            t(kind === 'leader' && hasPrimary ? 'health.primaryNow' : `health.legend.${kind}`)
+          }}</span
+        >
+      </p>
     </div>
-    <FailureNotice v-if="status === 'unavailable'" :words="failure && tellFailure(failure)" :title="t('page.momentUnavailable')" />
+    <FailureNotice
+      v-if="status === 'unavailable'"
+      :words="failure && tellFailure(failure)"
+      :title="t('page.momentUnavailable')"
+    />
     <LoadingState v-if="!derivation && status === 'loading'" />
     <EmptyState v-else-if="members.length === 0" :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
-    <div v-else class="sheet" role="table" :aria-label="t('health.title')" :style="{ '--members': columns.length, '--name': `${namesWidthPx(heads)}px` }">
+    <div
+      v-else
+      class="sheet"
+      role="table"
+      :aria-label="t('health.title')"
+      :style="{ '--members': columns.length, '--name': `${namesWidthPx(heads)}px` }"
+    >
       <RowGroup v-slot="{ shown }" v-bind="shared" :rows="rows" :wanted="range" :marks="marks" @toggle="toggle">
-        <HeadRow v-model:kept="kept" :columns="columns" :heads="heads" :has-primary="hasPrimary" :is-sharded="derivation?.shards !== undefined" :events="events" :is-leaderless="isLeaderless" :range="shown" @point="pointed = $event" />
+        <HeadRow
+          v-model:kept="kept"
+          :columns="columns"
+          :heads="heads"
+          :has-primary="hasPrimary"
+          :is-sharded="derivation?.shards !== undefined"
+          :events="events"
+          :is-leaderless="isLeaderless"
+          :range="shown"
+          @point="pointed = $event"
+        />
       </RowGroup>
-      <RowGroup v-if="coming.length > 0" v-bind="shared" :rows="coming" :wanted="ahead" :marks="aheadMarks" :outlook="outlook" @toggle="toggle">
+      <RowGroup
+        v-if="coming.length > 0"
+        v-bind="shared"
+        :rows="coming"
+        :wanted="ahead"
+        :marks="aheadMarks"
+        :outlook="outlook"
+        @toggle="toggle"
+      >
         <div class="coming" role="row">
-          <div role="cell"><h2>{{ t('health.coming') }}</h2> {{ t('health.reach', { back: format.duration(past.toMs - past.fromMs), ahead: format.duration(ahead.toMs - past.toMs) }) }}</div>
+          <div role="cell">
+            <h2>{{ t('health.coming') }}</h2>
+            {{
+              t('health.reach', {
+                back: format.duration(past.toMs - past.fromMs),
+                ahead: format.duration(ahead.toMs - past.toMs),
+              })
+            }}
+          </div>
         </div>
       </RowGroup>
     </div>
@@ -116,19 +243,68 @@ const outlook = computed(() => {
 <style scoped>
 .page {
   --hatch: repeating-linear-gradient(135deg, transparent 0 5px, var(--line) 5px 6px);
-  display: flex; flex-direction: column; gap: var(--space-2); min-height: 100%; padding: var(--space-2) var(--space-4) var(--space-3);
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-2);
+  min-height: 100%;
+  padding: var(--space-2) var(--space-4) var(--space-3);
 }
-.bar, .legend { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2) var(--space-3); }
-.legend { margin-left: auto; font-size: var(--text-s); color: var(--text-2); }
-.legend i { display: inline-block; width: 16px; height: 2px; margin-right: 5px; vertical-align: middle; }
-.leader { background: var(--accent); }
-.risk { background: var(--state-risk); }
-.legend .plain { height: 1px; background: var(--text-3); }
-.legend .silent { height: 12px; background: var(--hatch); border: 1px solid var(--line); }
+.bar,
+.legend {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2) var(--space-3);
+}
+.legend {
+  margin-left: auto;
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
+.legend i {
+  display: inline-block;
+  width: 16px;
+  height: 2px;
+  margin-right: 5px;
+  vertical-align: middle;
+}
+.leader {
+  background: var(--accent);
+}
+.risk {
+  background: var(--state-risk);
+}
+.legend .plain {
+  height: 1px;
+  background: var(--text-3);
+}
+.legend .silent {
+  height: 12px;
+  background: var(--hatch);
+  border: 1px solid var(--line);
+}
 .sheet {
   --columns: 172px minmax(200px, 1fr) repeat(var(--members), max(76px, var(--name) + 44px));
-  position: relative; display: flex; flex: 1; flex-direction: column; overflow-x: auto; background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-m);
+  position: relative;
+  display: flex;
+  flex: 1;
+  flex-direction: column;
+  overflow-x: auto;
+  background: var(--surface-2);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
 }
-.coming { padding: var(--space-1) var(--space-3); font-size: var(--text-s); color: var(--text-2); background: var(--surface-1); border-top: 1px solid var(--line); }
-h2 { display: inline; margin-right: var(--space-1); font-size: var(--text-m); color: var(--text-1); }
+.coming {
+  padding: var(--space-1) var(--space-3);
+  font-size: var(--text-s);
+  color: var(--text-2);
+  background: var(--surface-1);
+  border-top: 1px solid var(--line);
+}
+h2 {
+  display: inline;
+  margin-right: var(--space-1);
+  font-size: var(--text-m);
+  color: var(--text-1);
+}
 </style>

@@ -19,45 +19,112 @@ const time = useTime()
 const tellFailure = useFailure()
 provideCrosshair()
 
-const CHARTS: readonly { id: string; metrics: readonly Metric[]; ceiling: number; text: (value: number) => string }[] = [
-  { id: 'use', metrics: ['host-cpu-share', 'host-memory-share', 'host-disk-share'], ceiling: 1, text: (share) => format.value.percent(share) },
-  { id: 'network', metrics: ['host-received-per-second', 'host-sent-per-second'], ceiling: 1_000, text: (bytes) => `${format.value.bytes(bytes)}/s` },
-  { id: 'host-load', metrics: ['host-load'], ceiling: 1, text: (load) => format.value.number(load, 1) },
-  { id: 'host-clock-ms', metrics: ['host-clock-ms'], ceiling: 100, text: (ms) => format.value.milliseconds(ms) },
-]
+const CHARTS: readonly { id: string; metrics: readonly Metric[]; ceiling: number; text: (value: number) => string }[] =
+  [
+    {
+      id: 'use',
+      metrics: ['host-cpu-share', 'host-memory-share', 'host-disk-share'],
+      ceiling: 1,
+      text: (share) => format.value.percent(share),
+    },
+    {
+      id: 'network',
+      metrics: ['host-received-per-second', 'host-sent-per-second'],
+      ceiling: 1_000,
+      text: (bytes) => `${format.value.bytes(bytes)}/s`,
+    },
+    { id: 'host-load', metrics: ['host-load'], ceiling: 1, text: (load) => format.value.number(load, 1) },
+    { id: 'host-clock-ms', metrics: ['host-clock-ms'], ceiling: 100, text: (ms) => format.value.milliseconds(ms) },
+  ]
 const spanMs = ref<number>(SPANS_MIN[1] * 60_000)
 const range = useTimeRange(spanMs, HOSTS_HISTORY)
 const { series, failure } = useSeries(HOSTS_HISTORY, ref(CHARTS.flatMap(({ metrics }) => metrics)), range, [props.name])
 
 /** A clock that is behind is as far off as one that is ahead. */
-const distanceOf = (points: SeriesPoints): SeriesPoints => ({ ...points, maximum: points.maximum.map((value, i) => Math.max(value, -(points.minimum[i] ?? 0))) })
-const charts = computed(() => CHARTS.map((chart) => ({
-  ...chart,
-  lines: chart.metrics.flatMap((id, i) => (series.value ?? []).filter(({ key }) => key.metric === id).map((each) => ({ id, label: t(`hosts.page.charts.${id}`), colour: i + 1, dashed: i === 1, points: peaksOf(distanceOf(each)) }))),
-})))
+const distanceOf = (points: SeriesPoints): SeriesPoints => ({
+  ...points,
+  maximum: points.maximum.map((value, i) => Math.max(value, -(points.minimum[i] ?? 0))),
+})
+const charts = computed(() =>
+  CHARTS.map((chart) => ({
+    ...chart,
+    lines: chart.metrics.flatMap((id, i) =>
+      (series.value ?? [])
+        .filter(({ key }) => key.metric === id)
+        .map((each) => ({
+          id,
+          label: t(`hosts.page.charts.${id}`),
+          colour: i + 1,
+          dashed: i === 1,
+          points: peaksOf(distanceOf(each)),
+        })),
+    ),
+  })),
+)
 </script>
 
 <template>
   <section class="history" :aria-label="t('hosts.page.charts.title', { name })">
     <h2>{{ t('hosts.page.charts.title', { name }) }}</h2>
-    <Segmented v-model="spanMs" class="spans" :label="t('page.range')" :options="SPANS_MIN.map((minutes) => ({ value: minutes * 60_000, text: t(`page.spans.${minutes}`) }))" />
-    <FailureNotice v-if="failure" class="whole" :words="tellFailure(failure)" :title="t('replication.historyUnavailable')" />
+    <Segmented
+      v-model="spanMs"
+      class="spans"
+      :label="t('page.range')"
+      :options="SPANS_MIN.map((minutes) => ({ value: minutes * 60_000, text: t(`page.spans.${minutes}`) }))"
+    />
+    <FailureNotice
+      v-if="failure"
+      class="whole"
+      :words="tellFailure(failure)"
+      :title="t('replication.historyUnavailable')"
+    />
     <p v-else-if="series?.length === 0" class="whole faint">{{ t('hosts.page.charts.none') }}</p>
     <div v-for="{ id, lines, ceiling, text } of series?.length ? charts : []" :key="id" class="chart">
       <h3>{{ t(`hosts.page.charts.${id}`) }}</h3>
       <TimeChart
-        :label="t(`hosts.page.charts.${id}`)" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="format.locale" :moment-ms="time.viewMs"
-        :ceiling-at-least="ceiling" :format-value="text" :no-value-text="t('page.noValue')" @seek="time.goTo"
+        :label="t(`hosts.page.charts.${id}`)"
+        :series="lines"
+        :from-ms="range.fromMs"
+        :to-ms="range.toMs"
+        :locale="format.locale"
+        :moment-ms="time.viewMs"
+        :ceiling-at-least="ceiling"
+        :format-value="text"
+        :no-value-text="t('page.noValue')"
+        @seek="time.goTo"
       />
     </div>
   </section>
 </template>
 
 <style scoped>
-.history { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); align-items: center; gap: var(--space-3); margin-top: var(--space-4); }
-.spans { justify-self: end; }
-.whole { grid-column: 1 / -1; }
-.chart { display: grid; grid-template-rows: auto 130px; gap: var(--space-1); padding: var(--space-2) var(--space-3); border: 1px solid var(--line); border-radius: var(--radius-m); background: var(--surface-2); }
-h2 { font-size: var(--text-m); }
-h3 { font-size: var(--text-s); color: var(--text-2); }
+.history {
+  display: grid;
+  grid-template-columns: repeat(2, minmax(0, 1fr));
+  align-items: center;
+  gap: var(--space-3);
+  margin-top: var(--space-4);
+}
+.spans {
+  justify-self: end;
+}
+.whole {
+  grid-column: 1 / -1;
+}
+.chart {
+  display: grid;
+  grid-template-rows: auto 130px;
+  gap: var(--space-1);
+  padding: var(--space-2) var(--space-3);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
+  background: var(--surface-2);
+}
+h2 {
+  font-size: var(--text-m);
+}
+h3 {
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
 </style>

@@ -18,10 +18,20 @@ const hosts = useHosts()
 const time = useTime()
 const used = shallowRef<readonly UsedHost[] | null>(null)
 useStream('hosts.used', {}, (all) => (used.value = all))
-const rows = computed(() => (used.value ?? []).map((host) => ({ key: JSON.stringify([host.name, host.sshConfig]), host, state: stateOf(host, hosts.stateOf(host.name), time.nowMs) })))
+const rows = computed(() =>
+  (used.value ?? []).map((host) => ({
+    key: JSON.stringify([host.name, host.sshConfig]),
+    host,
+    state: stateOf(host, hosts.stateOf(host.name), time.nowMs),
+  })),
+)
 const trends = useCpuTrends()
 const filter = ref('')
-const shown = computed(() => rows.value.filter(({ host: { name, address, via } }) => [name, address, ...via].join(' ').includes(filter.value.trim())))
+const shown = computed(() =>
+  rows.value.filter(({ host: { name, address, via } }) =>
+    [name, address, ...via].join(' ').includes(filter.value.trim()),
+  ),
+)
 const clusters = useClusters()
 const moments = useMoments()
 const system = useSystem()
@@ -30,7 +40,8 @@ const criticalOf = (clusterId: string): readonly string[] | null => {
   return canLose === null || canLose < 0 ? null : critical
 }
 const zones = computed(() => zonesOf(shown.value, system.settings.zones, criticalOf))
-const namesOf = (clusterIds: readonly string[]): string => clusterIds.map((id) => clusters.byId(id)?.name ?? id).join(', ')
+const namesOf = (clusterIds: readonly string[]): string =>
+  clusterIds.map((id) => clusters.byId(id)?.name ?? id).join(', ')
 const away = computed(() => rows.value.filter(({ state }) => needsYou(state)).map(({ host }) => host.name))
 const reached = computed(() => rows.value.filter(({ state }) => state === 'reached').length)
 const opened = ref<string | null>(null)
@@ -53,29 +64,72 @@ function walk(event: KeyboardEvent, by: 1 | -1): void {
       <h1>{{ t('hosts.page.title') }}</h1>
       <p v-if="rows.length" class="sentence" role="status">
         <StateMark bare :state="away.length > 0 ? 'at-risk' : 'quorate'" :size-px="16" aria-hidden="true" />
-        <span><strong>{{ t('hosts.page.reached', { n: reached, all: rows.length }, reached) }}</strong> {{ away.length > 0 ? t('hosts.page.away', { names: away.join(', ') }) : '' }}</span>
+        <span
+          ><strong>{{ t('hosts.page.reached', { n: reached, all: rows.length }, reached) }}</strong>
+          {{ away.length > 0 ? t('hosts.page.away', { names: away.join(', ') }) : '' }}</span
+        >
       </p>
-      <TextInput v-if="rows.length" v-model="filter" class="filter" type="search" :label="t('hosts.page.filter')" :placeholder="t('hosts.page.filter')" @keydown.esc="filter = ''" />
-      <Button v-if="rows.length" variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })"><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('hosts.page.create') }}</Button>
+      <TextInput
+        v-if="rows.length"
+        v-model="filter"
+        class="filter"
+        type="search"
+        :label="t('hosts.page.filter')"
+        :placeholder="t('hosts.page.filter')"
+        @keydown.esc="filter = ''"
+      />
+      <Button v-if="rows.length" variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })"
+        ><template #icon><Plus :size="14" aria-hidden="true" /></template>{{ t('hosts.page.create') }}</Button
+      >
     </header>
     <p v-if="!time.isLive && rows.length"><strong>{{ t('hosts.page.present') }}</strong></p>
     <LoadingState v-if="used === null" />
     <EmptyState v-else-if="rows.length === 0" :title="t('hosts.page.none')" :text="t('hosts.page.noneHint')">
-      <Button variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{ t('hosts.page.create') }}</Button>
+      <Button variant="primary" @press="router.push({ name: 'welcome', query: { on: 'hosts' } })">{{
+        t('hosts.page.create')
+      }}</Button>
       <Button @press="router.push('/attach')">{{ t('attach.found.look') }}</Button>
       <Button @press="router.push('/take-up')">{{ t('hosts.takeUp.title') }}</Button>
     </EmptyState>
-    <EmptyState v-else-if="shown.length === 0" :title="t('hosts.page.nothingFits')"><Button @press="filter = ''">{{ t('hosts.page.all') }}</Button></EmptyState>
+    <EmptyState v-else-if="shown.length === 0" :title="t('hosts.page.nothingFits')"
+      ><Button @press="filter = ''">{{ t('hosts.page.all') }}</Button></EmptyState
+    >
     <Panel v-else flush>
       <table @keydown.down="walk($event, 1)" @keydown.up="walk($event, -1)">
-        <caption class="visually-hidden">{{ t('hosts.page.title') }}</caption>
-        <thead><tr><th v-for="column of COLUMNS" :key="column" scope="col" :class="column">{{ t(`hosts.page.columns.${column}`) }}</th></tr></thead>
+        <caption class="visually-hidden">
+          {{ t('hosts.page.title') }}
+        </caption>
+        <thead>
+          <tr>
+            <th v-for="column of COLUMNS" :key="column" scope="col" :class="column">
+              {{ t(`hosts.page.columns.${column}`) }}
+            </th>
+          </tr>
+        </thead>
         <tbody v-for="zone of zones" :key="zone.name">
           <tr v-if="zones.length > 1 || zone.name" class="zone">
-            <th scope="rowgroup">{{ zone.name || t('hosts.page.noZone') }}<small>{{ t('hosts.page.count', { n: zone.rows.length }, zone.rows.length) }}</small></th>
-            <td :colspan="COLUMNS.length - 1"><template v-if="zone.stops"><StateMark bare :state="zone.stops.length ? 'at-risk' : 'quorate'" aria-hidden="true" />{{ zone.stops.length ? t('hosts.page.stops', { names: namesOf(zone.stops) }) : t('hosts.page.spare') }}</template></td>
+            <th scope="rowgroup">
+              {{ zone.name || t('hosts.page.noZone')
+              }}<small>{{ t('hosts.page.count', { n: zone.rows.length }, zone.rows.length) }}</small>
+            </th>
+            <td :colspan="COLUMNS.length - 1">
+              <template v-if="zone.stops"
+                ><StateMark bare :state="zone.stops.length ? 'at-risk' : 'quorate'" aria-hidden="true" />{{
+                  zone.stops.length ? t('hosts.page.stops', { names: namesOf(zone.stops) }) : t('hosts.page.spare')
+                }}</template
+              >
+            </td>
           </tr>
-          <HostRow v-for="{ key, host, state } of zone.rows" :key="key" :host="host" :state="state" :trend="trends.get(host.name)" :opened="opened === key" :columns="COLUMNS.length" @toggle="toggle(key)" />
+          <HostRow
+            v-for="{ key, host, state } of zone.rows"
+            :key="key"
+            :host="host"
+            :state="state"
+            :trend="trends.get(host.name)"
+            :opened="opened === key"
+            :columns="COLUMNS.length"
+            @toggle="toggle(key)"
+          />
         </tbody>
       </table>
     </Panel>
@@ -84,25 +138,106 @@ function walk(event: KeyboardEvent, by: 1 | -1): void {
 </template>
 
 <style scoped>
-.page { display: flex; flex-direction: column; gap: var(--space-3); min-height: 100%; padding: var(--space-4); }
-.page > .empty { flex: 1; }
-.head { display: grid; grid-template-columns: minmax(0, 1fr) 220px auto; align-items: center; gap: 2px var(--space-3); }
-.head h1 { grid-column: 1; }
-.sentence { display: flex; gap: var(--space-2); grid-area: 2 / 1; font-size: var(--text-l); overflow-wrap: anywhere; }
-.sentence > :first-child { margin-top: 2px; }
-.sentence strong { font-weight: var(--weight-strong); }
-.filter, .head > :last-child:not(h1) { grid-row: 1 / 3; }
-table { width: 100%; }
-th { height: 30px; padding: 0 var(--space-3); text-align: left; white-space: nowrap; }
-.cpu, .memory, .disk, .network, .clock { text-align: right; }
-.zone > * { border-top: 1px solid var(--line); background: var(--surface-1); color: var(--text-2); }
-.zone th { color: var(--text-1); font-weight: var(--weight-strong); }
-.zone td { padding: 0 var(--space-3); }
-.zone td > :first-child { margin-right: 6px; vertical-align: -2px; }
-small { margin-left: 6px; }
-.note { text-align: right; }
-@media (max-width: 1180px) { .network { display: none; } }
-@media (max-width: 1040px) { .way { display: none; } }
-@media (max-width: 860px) { .cpu, .memory, .clock { display: none; } }
-@media (max-width: 700px) { .head { grid-template-columns: minmax(0, 1fr); } .head > * { grid-area: auto !important; } .disk { display: none; } }
+.page {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+  min-height: 100%;
+  padding: var(--space-4);
+}
+.page > .empty {
+  flex: 1;
+}
+.head {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr) 220px auto;
+  align-items: center;
+  gap: 2px var(--space-3);
+}
+.head h1 {
+  grid-column: 1;
+}
+.sentence {
+  display: flex;
+  gap: var(--space-2);
+  grid-area: 2 / 1;
+  font-size: var(--text-l);
+  overflow-wrap: anywhere;
+}
+.sentence > :first-child {
+  margin-top: 2px;
+}
+.sentence strong {
+  font-weight: var(--weight-strong);
+}
+.filter,
+.head > :last-child:not(h1) {
+  grid-row: 1 / 3;
+}
+table {
+  width: 100%;
+}
+th {
+  height: 30px;
+  padding: 0 var(--space-3);
+  text-align: left;
+  white-space: nowrap;
+}
+.cpu,
+.memory,
+.disk,
+.network,
+.clock {
+  text-align: right;
+}
+.zone > * {
+  border-top: 1px solid var(--line);
+  background: var(--surface-1);
+  color: var(--text-2);
+}
+.zone th {
+  color: var(--text-1);
+  font-weight: var(--weight-strong);
+}
+.zone td {
+  padding: 0 var(--space-3);
+}
+.zone td > :first-child {
+  margin-right: 6px;
+  vertical-align: -2px;
+}
+small {
+  margin-left: 6px;
+}
+.note {
+  text-align: right;
+}
+@media (max-width: 1180px) {
+  .network {
+    display: none;
+  }
+}
+@media (max-width: 1040px) {
+  .way {
+    display: none;
+  }
+}
+@media (max-width: 860px) {
+  .cpu,
+  .memory,
+  .clock {
+    display: none;
+  }
+}
+@media (max-width: 700px) {
+  .head {
+    grid-template-columns: minmax(0, 1fr);
+  }
+  .head > * {
+    grid-area: auto !important;
+  }
+  .disk {
+    display: none;
+  }
+}
 </style>

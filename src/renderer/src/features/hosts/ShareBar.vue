@@ -12,7 +12,14 @@ const FULL_SHARE = 0.9
 const { t } = useI18n()
 const format = useFormat()
 const share = computed(() => knownOr(shareOf(props.space), null))
-const title = computed(() => (isUnknown(props.space) ? undefined : t('hosts.page.space', { used: format.value.bytes(props.space.usedBytes), total: format.value.bytes(props.space.totalBytes) })))
+const title = computed(() =>
+  isUnknown(props.space)
+    ? undefined
+    : t('hosts.page.space', {
+        used: format.value.bytes(props.space.usedBytes),
+        total: format.value.bytes(props.space.totalBytes),
+      }),
+)
 </script>
 
 <template>
@@ -23,11 +30,38 @@ const title = computed(() => (isUnknown(props.space) ? undefined : t('hosts.page
 </template>
 
 <style scoped>
-.share { display: flex; align-items: center; justify-content: flex-end; gap: var(--space-2); }
-.share > :last-child { min-width: 34px; justify-content: flex-end; }
-.bar { width: 48px; height: 5px; border-radius: var(--radius-round); background: var(--surface-pressed); overflow: hidden; }
-.bar span { display: block; height: 100%; background: var(--text-3); }
-.full { color: var(--state-risk); font-weight: var(--weight-medium); }
-.full .bar span { background: var(--state-risk); }
-@media (max-width: 1280px) { .bar { display: none; } }
+.share {
+  display: flex;
+  align-items: center;
+  justify-content: flex-end;
+  gap: var(--space-2);
+}
+.share > :last-child {
+  min-width: 34px;
+  justify-content: flex-end;
+}
+.bar {
+  width: 48px;
+  height: 5px;
+  border-radius: var(--radius-round);
+  background: var(--surface-pressed);
+  overflow: hidden;
+}
+.bar span {
+  display: block;
+  height: 100%;
+  background: var(--text-3);
+}
+.full {
+  color: var(--state-risk);
+  font-weight: var(--weight-medium);
+}
+.full .bar span {
+  background: var(--state-risk);
+}
+@media (max-width: 1280px) {
+  .bar {
+    display: none;
+  }
+}
 </style>

@@ -24,7 +24,11 @@ const keys = computed(() => {
   return failed && changedKeyOf(failed)
 })
 /** Steps of which nothing is known on any hop are left out. */
-const steps = computed(() => (props.hops[0]?.cells ?? []).map(({ step }, at) => ({ step, at })).filter(({ at }) => props.hops.some(({ cells }) => cells[at]?.state !== 'none')))
+const steps = computed(() =>
+  (props.hops[0]?.cells ?? [])
+    .map(({ step }, at) => ({ step, at }))
+    .filter(({ at }) => props.hops.some(({ cells }) => cells[at]?.state !== 'none')),
+)
 const system = useSystem()
 const zone = ref(system.settings.zones[props.host.name] ?? '')
 async function keepZone(): Promise<void> {
@@ -44,58 +48,185 @@ async function retry(): Promise<void> {
 <template>
   <div class="parts">
     <table>
-      <colgroup><col class="names"><col v-for="{ name } of hops" :key="name"></colgroup>
-      <thead><tr><td /><th v-for="({ name }, at) of hops" :key="name" scope="col"><span class="number">{{ at + 1 }}</span>{{ name }}</th></tr></thead>
+      <colgroup>
+        <col class="names" />
+        <col v-for="{ name } of hops" :key="name" />
+      </colgroup>
+      <thead>
+        <tr>
+          <td />
+          <th v-for="({ name }, at) of hops" :key="name" scope="col">
+            <span class="number">{{ at + 1 }}</span>{{ name }}
+          </th>
+        </tr>
+      </thead>
       <tbody>
         <tr v-for="{ step, at } of steps" :key="step">
           <th scope="row">{{ t(`hosts.steps.${step}`) }}</th>
           <td v-for="hop of hops" :key="hop.name" :class="hop.cells[at]?.state">
             <!-- Facts, in the words of whoever met them. -->
-            <ul><li v-for="(said, each) of hop.cells[at]?.said" :key="each" :lang="changedKeyOf(said) ? undefined : 'en'" :class="{ warning: !said.ok && said.code === null && said.hint !== null }"><component :is="said.ok ? CircleCheck : said.code === null ? TriangleAlert : SquareX" v-if="said.ok || said.code !== null || said.hint !== null" :size="13" aria-hidden="true" />{{ changedKeyOf(said) ? t('hosts.page.keys.changed') : said.text }} <template v-if="said.code === null">{{ said.hint }}</template></li></ul>
+            <ul>
+              <li
+                v-for="(said, each) of hop.cells[at]?.said"
+                :key="each"
+                :lang="changedKeyOf(said) ? undefined : 'en'"
+                :class="{ warning: !said.ok && said.code === null && said.hint !== null }"
+              >
+                <component
+                  :is="said.ok ? CircleCheck : said.code === null ? TriangleAlert : SquareX"
+                  v-if="said.ok || said.code !== null || said.hint !== null"
+                  :size="13"
+                  aria-hidden="true"
+                />{{ changedKeyOf(said) ? t('hosts.page.keys.changed') : said.text }}
+                <template v-if="said.code === null">{{ said.hint }}</template>
+              </li>
+            </ul>
             <span v-if="hop.cells[at]?.state === 'untried'" class="faint">{{ t('hosts.page.untried') }}</span>
           </td>
         </tr>
       </tbody>
     </table>
     <dl v-if="keys" class="keys">
-      <dt>{{ t('hosts.page.keys.shown') }}</dt><dd class="mono shown">{{ keys.shown }}</dd>
-      <dt>{{ t('hosts.page.keys.known') }}</dt><dd class="mono">{{ keys.known }}</dd>
-      <dt>{{ t('hosts.page.keys.where') }}</dt><dd lang="en">{{ keys.where }}</dd>
+      <dt>{{ t('hosts.page.keys.shown') }}</dt>
+      <dd class="mono shown">{{ keys.shown }}</dd>
+      <dt>{{ t('hosts.page.keys.known') }}</dt>
+      <dd class="mono">{{ keys.known }}</dd>
+      <dt>{{ t('hosts.page.keys.where') }}</dt>
+      <dd lang="en">{{ keys.where }}</dd>
     </dl>
-    <p v-if="failure" class="todo"><b>{{ t('hosts.page.todo') }}</b> {{ failure.hint }} <small v-if="failure.detail" lang="en">{{ failure.detail }}</small></p>
+    <p v-if="failure" class="todo">
+      <b>{{ t('hosts.page.todo') }}</b> {{ failure.hint }}
+      <small v-if="failure.detail" lang="en">{{ failure.detail }}</small>
+    </p>
     <div class="acts">
-      <Button v-if="state !== 'reached'" size="s" @press="retry"><template #icon><RotateCw :size="13" aria-hidden="true" /></template>{{ t(state === 'idle' ? 'hosts.page.connect' : 'hosts.page.retry') }}</Button>
+      <Button v-if="state !== 'reached'" size="s" @press="retry"
+        ><template #icon><RotateCw :size="13" aria-hidden="true" /></template
+        >{{ t(state === 'idle' ? 'hosts.page.connect' : 'hosts.page.retry') }}</Button
+      >
       <CopyButton :text="() => reportOf(hops)" :label="t('hosts.page.copy')" />
       <small v-if="host.transport">{{ t('hosts.page.transport', { transport: host.transport }) }}</small>
       <form class="zone" @submit.prevent="keepZone">
         <span class="word" aria-hidden="true">{{ t('hosts.page.zone') }}</span>
-        <span @focusout="keepZone"><TextInput v-model="zone" :label="t('hosts.page.zoneOf', { host: host.name })" :placeholder="t('hosts.page.zoneHint')" :maxlength="ZONE_CHARACTERS_MAX" /></span>
+        <span @focusout="keepZone"
+          ><TextInput
+            v-model="zone"
+            :label="t('hosts.page.zoneOf', { host: host.name })"
+            :placeholder="t('hosts.page.zoneHint')"
+            :maxlength="ZONE_CHARACTERS_MAX"
+        /></span>
       </form>
     </div>
   </div>
 </template>
 
 <style scoped>
-.parts { display: grid; gap: var(--space-3); overflow-x: auto; }
-table { width: 100%; border: 1px solid var(--line); border-radius: var(--radius-m); border-collapse: separate; border-spacing: 0; background: var(--surface-2); table-layout: fixed; }
-th, td { padding: 6px var(--space-3); text-align: left; vertical-align: top; overflow-wrap: anywhere; }
-.names { width: 120px; }
-thead th { color: var(--text-1); font-weight: var(--weight-strong); font-size: var(--text-m); }
-tbody th { color: var(--text-2); font-weight: var(--weight-normal); }
-tbody > tr > * { border-top: 1px solid var(--line); }
-tr > :nth-child(n + 2) { border-left: 1px solid var(--line); }
-.number { display: inline-grid; place-items: center; width: 18px; height: 18px; margin-right: 6px; border: 1.5px solid var(--line-control); border-radius: 50%; font-size: var(--text-s); }
-td li { position: relative; padding-left: 20px; color: var(--text-2); }
-li svg { position: absolute; top: 3px; left: 0; color: var(--state-ok); }
-.warning svg { color: var(--state-risk); }
-.failed { background: var(--state-lost-soft); }
-.failed li { color: var(--state-lost); font-weight: var(--weight-medium); }
-.failed svg { color: inherit; }
-.keys { display: grid; grid-template-columns: 120px minmax(0, 1fr); align-items: baseline; row-gap: var(--space-2); margin: 0; padding: var(--space-3); border: 1px solid var(--line); border-radius: var(--radius-m); background: var(--surface-2); overflow-wrap: anywhere; }
-.keys dt { color: var(--text-2); }
-.keys .mono { font-size: var(--text-l); }
-.shown { color: var(--state-lost); }
-.acts { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); }
-.zone { display: flex; align-items: center; gap: var(--space-2); margin-left: auto; }
-.zone > :last-child { width: 180px; }
+.parts {
+  display: grid;
+  gap: var(--space-3);
+  overflow-x: auto;
+}
+table {
+  width: 100%;
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
+  border-collapse: separate;
+  border-spacing: 0;
+  background: var(--surface-2);
+  table-layout: fixed;
+}
+th,
+td {
+  padding: 6px var(--space-3);
+  text-align: left;
+  vertical-align: top;
+  overflow-wrap: anywhere;
+}
+.names {
+  width: 120px;
+}
+thead th {
+  color: var(--text-1);
+  font-weight: var(--weight-strong);
+  font-size: var(--text-m);
+}
+tbody th {
+  color: var(--text-2);
+  font-weight: var(--weight-normal);
+}
+tbody > tr > * {
+  border-top: 1px solid var(--line);
+}
+tr > :nth-child(n + 2) {
+  border-left: 1px solid var(--line);
+}
+.number {
+  display: inline-grid;
+  place-items: center;
+  width: 18px;
+  height: 18px;
+  margin-right: 6px;
+  border: 1.5px solid var(--line-control);
+  border-radius: 50%;
+  font-size: var(--text-s);
+}
+td li {
+  position: relative;
+  padding-left: 20px;
+  color: var(--text-2);
+}
+li svg {
+  position: absolute;
+  top: 3px;
+  left: 0;
+  color: var(--state-ok);
+}
+.warning svg {
+  color: var(--state-risk);
+}
+.failed {
+  background: var(--state-lost-soft);
+}
+.failed li {
+  color: var(--state-lost);
+  font-weight: var(--weight-medium);
+}
+.failed svg {
+  color: inherit;
+}
+.keys {
+  display: grid;
+  grid-template-columns: 120px minmax(0, 1fr);
+  align-items: baseline;
+  row-gap: var(--space-2);
+  margin: 0;
+  padding: var(--space-3);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
+  background: var(--surface-2);
+  overflow-wrap: anywhere;
+}
+.keys dt {
+  color: var(--text-2);
+}
+.keys .mono {
+  font-size: var(--text-l);
+}
+.shown {
+  color: var(--state-lost);
+}
+.acts {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+}
+.zone {
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
+  margin-left: auto;
+}
+.zone > :last-child {
+  width: 180px;
+}
 </style>

@@ -6,7 +6,11 @@ import type { WayState } from '../../composables/hosts/way'
 /** `silent`: it has answered before. `idle`: nobody wants to reach it. */
 export type HostState = 'reached' | 'connecting' | 'asking' | 'silent' | 'failed' | 'idle'
 
-export function stateOf({ transport, heardAtMs }: Pick<UsedHost, 'transport' | 'heardAtMs'>, way: WayState, nowMs: number): HostState {
+export function stateOf(
+  { transport, heardAtMs }: Pick<UsedHost, 'transport' | 'heardAtMs'>,
+  way: WayState,
+  nowMs: number,
+): HostState {
   if (way === 'asking' || way === 'failed') return way
   if (heardAtMs !== null && nowMs - heardAtMs > HOST_SILENT_AFTER_MS) return 'silent'
   if (transport !== null || way === 'ready' || way === 'entering') return 'reached'
@@ -22,14 +26,27 @@ export interface Zone<Row> {
   readonly stops: readonly string[] | null
 }
 
-/** @param criticalOf what a cluster cannot lose: members, hosts and zones; null if it cannot be told, or if writes have stopped */
-export function zonesOf<Row extends { readonly host: UsedHost }>(rows: readonly Row[], zones: Readonly<Record<string, string>>, criticalOf: (clusterId: string) => readonly string[] | null): readonly Zone<Row>[] {
-  const names = [...new Set(rows.map(({ host }) => zones[host.name] ?? ''))].sort((one, other) => Number(one === '') - Number(other === '') || one.localeCompare(other))
+/**
+ * @param criticalOf what a cluster cannot lose: members, hosts and zones; null if it cannot be told, or if writes have
+ * stopped
+ */
+export function zonesOf<Row extends { readonly host: UsedHost }>(
+  rows: readonly Row[],
+  zones: Readonly<Record<string, string>>,
+  criticalOf: (clusterId: string) => readonly string[] | null,
+): readonly Zone<Row>[] {
+  const names = [...new Set(rows.map(({ host }) => zones[host.name] ?? ''))].sort(
+    (one, other) => Number(one === '') - Number(other === '') || one.localeCompare(other),
+  )
   return names.map((name) => {
     const own = rows.filter(({ host }) => (zones[host.name] ?? '') === name)
-    const lost = own.flatMap(({ host }) => host.runs.map(({ clusterId, members }) => ({ clusterId, places: [name, host.name, ...members] })))
+    const lost = own.flatMap(({ host }) =>
+      host.runs.map(({ clusterId, members }) => ({ clusterId, places: [name, host.name, ...members] })),
+    )
     const isTold = name !== '' && lost.every(({ clusterId }) => criticalOf(clusterId) !== null)
-    const stops = lost.filter(({ clusterId, places }) => criticalOf(clusterId)?.some((critical) => places.includes(critical))).map(({ clusterId }) => clusterId)
+    const stops = lost
+      .filter(({ clusterId, places }) => criticalOf(clusterId)?.some((critical) => places.includes(critical)))
+      .map(({ clusterId }) => clusterId)
     return { name, rows: own, stops: isTold ? [...new Set(stops)] : null }
   })
 }
@@ -39,7 +56,11 @@ export const needsYou = (state: HostState): boolean => state === 'failed' || sta
 
 export interface Hop {
   readonly name: string
-  readonly cells: readonly { readonly step: ReachStep['step']; readonly said: readonly ReachStep<string>[]; readonly state: CellState }[]
+  readonly cells: readonly {
+    readonly step: ReachStep['step']
+    readonly said: readonly ReachStep<string>[]
+    readonly state: CellState
+  }[]
 }
 
 /** `none`: nothing was told of the step, and the way went on. */
@@ -54,7 +75,13 @@ export function hopsOf(names: readonly string[], ways: readonly HostWay[]): read
       name,
       cells: REACH_STEPS.map((step) => {
         const said = isBroken ? [] : steps.filter((each) => each.step === step)
-        const state: CellState = isBroken ? 'untried' : said.length === 0 ? 'none' : said.some(({ code }) => code !== null) ? 'failed' : 'passed'
+        const state: CellState = isBroken
+          ? 'untried'
+          : said.length === 0
+            ? 'none'
+            : said.some(({ code }) => code !== null)
+              ? 'failed'
+              : 'passed'
         isBroken ||= state === 'failed'
         return { step, said, state }
       }),
@@ -67,14 +94,24 @@ export const failureOf = (hops: readonly Hop[]): ReachStep<string> | null =>
   hops.flatMap(({ cells }) => cells.flatMap(({ said }) => said)).find(({ code }) => code !== null) ?? null
 
 /** Returns the parts of a step that reports a changed key, to be set one below the other; null for any other step. */
-export function changedKeyOf({ code, text }: ReachStep<string>): { readonly known: string; readonly where: string; readonly shown: string } | null {
+export function changedKeyOf({
+  code,
+  text,
+}: ReachStep<string>): { readonly known: string; readonly where: string; readonly shown: string } | null {
   const [, known, where = '', shown = ''] = /Known: (.+?) \((.+)\)\. Shown: (.+)\.$/.exec(text) ?? []
   return code === 'host-key-changed' && known !== undefined ? { known, where, shown } : null
 }
 
 /** The same as text, for a ticket or a colleague. Steps hold names, addresses and paths, and no secrets. */
 export function reportOf(hops: readonly Hop[]): string {
-  const lines = hops.flatMap(({ name, cells }) => [name, ...cells.flatMap(({ step, said, state }) => (state === 'untried' ? [`  - ${step}: not tried`] : said.map(({ ok, text }) => `  ${ok ? '+' : 'x'} ${step}: ${text}`)))])
+  const lines = hops.flatMap(({ name, cells }) => [
+    name,
+    ...cells.flatMap(({ step, said, state }) =>
+      state === 'untried'
+        ? [`  - ${step}: not tried`]
+        : said.map(({ ok, text }) => `  ${ok ? '+' : 'x'} ${step}: ${text}`),
+    ),
+  ])
   const hint = failureOf(hops)?.hint
   return [...lines, ...(hint ? [hint] : [])].join('\n')
 }

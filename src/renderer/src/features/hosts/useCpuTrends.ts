@@ -15,12 +15,26 @@ export function useCpuTrends(): ShallowRef<ReadonlyMap<string, readonly (number 
   async function load(): Promise<void> {
     const toMs = Date.now()
     const fromMs = toMs - TREND_MS
-    const found = await client.call('history.series', { clusterId: HOSTS_HISTORY, metrics: ['host-cpu-share'], nodeIds: null, fromMs, toMs, pointsMax: TREND_MS / HOST_ASKED_EVERY_MS })
+    const found = await client.call('history.series', {
+      clusterId: HOSTS_HISTORY,
+      metrics: ['host-cpu-share'],
+      nodeIds: null,
+      fromMs,
+      toMs,
+      pointsMax: TREND_MS / HOST_ASKED_EVERY_MS,
+    })
     if (!found.ok) return
-    trends.value = new Map(found.value.series.filter(({ atMs }) => atMs.length >= POINTS_MIN).map(({ key, atMs, last }) => [
-      key.nodeId,
-      Array.from({ length: TREND_MS / STEP_MS }, (_, step) => last[atMs.findIndex((at) => Math.floor((at - fromMs) / STEP_MS) === step)] ?? null),
-    ]))
+    trends.value = new Map(
+      found.value.series
+        .filter(({ atMs }) => atMs.length >= POINTS_MIN)
+        .map(({ key, atMs, last }) => [
+          key.nodeId,
+          Array.from(
+            { length: TREND_MS / STEP_MS },
+            (_, step) => last[atMs.findIndex((at) => Math.floor((at - fromMs) / STEP_MS) === step)] ?? null,
+          ),
+        ]),
+    )
   }
   void load()
   useEvery(STEP_MS, () => void load())

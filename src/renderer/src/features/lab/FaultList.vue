@@ -21,7 +21,10 @@ const words: CostWords = {
   span: (ms) => (ms < EXACT_BELOW_MS ? format.value.milliseconds(ms) : format.value.span(ms)),
   number: (value) => format.value.number(value),
 }
-const textOf = (fault: FaultInForce): string => faultTexts(fault).map((part) => t(`lab.faults.${part.key}`, { ...part.parameters })).join(' · ')
+const textOf = (fault: FaultInForce): string =>
+  faultTexts(fault)
+    .map((part) => t(`lab.faults.${part.key}`, { ...part.parameters }))
+    .join(' · ')
 const isOver = ({ untilMs }: Incident): boolean => untilMs !== null && untilMs <= (time.viewMs ?? Infinity)
 function effectOf({ incident, inForce }: FaultRow): string {
   if (!props.hasLoad && inForce.some(({ fault }) => fault.kind === 'lying')) return t('cockpit.liarNeedsLoad')
@@ -33,23 +36,36 @@ function effectOf({ incident, inForce }: FaultRow): string {
 
 <template>
   <Panel :heading="t('cockpit.faults')" flush>
-    <template v-if="time.isLive" #tools><small>{{ t('cockpit.inForce', { n: sandbox.faults.value.length }) }}</small></template>
+    <template v-if="time.isLive" #tools
+      ><small>{{ t('cockpit.inForce', { n: sandbox.faults.value.length }) }}</small></template
+    >
     <p v-if="rows.length === 0" class="none">{{ t(time.isLive ? 'cockpit.none' : 'cockpit.noneThen') }}</p>
     <ul v-else tabindex="0" :aria-label="t('cockpit.faults')">
       <li v-for="row of rows" :key="row.id">
         <b v-if="row.number !== null" class="number" :title="t('cockpit.fault', { n: row.number })">{{ row.number }}</b>
         <div class="words">
-          <p class="done"><time>{{ format.when(row.sinceMs) }}</time> {{ row.incident?.what[0] ? tell(row.incident.what[0]) : row.inForce.map(textOf).join() }}</p>
+          <p class="done">
+            <time>{{ format.when(row.sinceMs) }}</time>
+            {{ row.incident?.what[0] ? tell(row.incident.what[0]) : row.inForce.map(textOf).join() }}
+          </p>
           <p class="effect">{{ effectOf(row) }}</p>
         </div>
         <div class="undo" :class="{ several: row.inForce.length > 1 }">
           <Button
-            v-for="fault of row.inForce" :key="fault.id" size="s" :busy="sandbox.busy.value.has(fault.id)" :aria-label="t('lab.faults.undoOf', { what: textOf(fault) })"
-            :title="textOf(fault)" @press="sandbox.removeFault(fault.id)"
+            v-for="fault of row.inForce"
+            :key="fault.id"
+            size="s"
+            :busy="sandbox.busy.value.has(fault.id)"
+            :aria-label="t('lab.faults.undoOf', { what: textOf(fault) })"
+            :title="textOf(fault)"
+            @press="sandbox.removeFault(fault.id)"
           >
-            <template #icon><Undo2 :size="13" aria-hidden="true" /></template>{{ t(row.inForce.length > 1 ? 'lab.faults.undoOf' : 'lab.faults.undo', { what: textOf(fault) }) }}
+            <template #icon><Undo2 :size="13" aria-hidden="true" /></template
+            >{{ t(row.inForce.length > 1 ? 'lab.faults.undoOf' : 'lab.faults.undo', { what: textOf(fault) }) }}
           </Button>
-          <small v-if="row.inForce.length === 0 && row.incident && isOver(row.incident)">{{ t('cockpit.ended') }}</small>
+          <small v-if="row.inForce.length === 0 && row.incident && isOver(row.incident)">{{
+            t('cockpit.ended')
+          }}</small>
         </div>
       </li>
     </ul>
@@ -57,16 +73,58 @@ function effectOf({ incident, inForce }: FaultRow): string {
 </template>
 
 <style scoped>
-.none { padding: var(--space-3); color: var(--text-3); }
-ul { height: 100%; overflow: auto; outline-offset: -2px; }
-li { display: grid; grid-template-columns: minmax(18px, auto) minmax(0, 1fr) auto; gap: var(--space-1) var(--space-2); align-items: start; padding: var(--space-2) var(--space-3); }
-li + li { border-top: 1px solid var(--line); }
-.number { padding: 0 4px; border-radius: var(--radius-round); background: var(--text-2); color: var(--surface-2); font-size: 11px; line-height: 18px; text-align: center; }
-.words { grid-column: 2; }
-.done { font-size: var(--text-s); }
-time { color: var(--text-3); }
-.effect { font-size: var(--text-l); font-weight: var(--weight-medium); }
-.undo { display: flex; flex-wrap: wrap; gap: var(--space-1); }
-.several { grid-column: 2 / -1; }
-@media (max-width: 1200px) { .effect { font-size: var(--text-m); } }
+.none {
+  padding: var(--space-3);
+  color: var(--text-3);
+}
+ul {
+  height: 100%;
+  overflow: auto;
+  outline-offset: -2px;
+}
+li {
+  display: grid;
+  grid-template-columns: minmax(18px, auto) minmax(0, 1fr) auto;
+  gap: var(--space-1) var(--space-2);
+  align-items: start;
+  padding: var(--space-2) var(--space-3);
+}
+li + li {
+  border-top: 1px solid var(--line);
+}
+.number {
+  padding: 0 4px;
+  border-radius: var(--radius-round);
+  background: var(--text-2);
+  color: var(--surface-2);
+  font-size: 11px;
+  line-height: 18px;
+  text-align: center;
+}
+.words {
+  grid-column: 2;
+}
+.done {
+  font-size: var(--text-s);
+}
+time {
+  color: var(--text-3);
+}
+.effect {
+  font-size: var(--text-l);
+  font-weight: var(--weight-medium);
+}
+.undo {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-1);
+}
+.several {
+  grid-column: 2 / -1;
+}
+@media (max-width: 1200px) {
+  .effect {
+    font-size: var(--text-m);
+  }
+}
 </style>

@@ -12,27 +12,50 @@ import type { DrawingLink, DrawingNode } from '../../ui/drawing/glyphs'
 import { linkFaultOf, NO_FAULT } from './model'
 
 const TOOLS = [
-  { value: 'aim', icon: Crosshair, keys: 'Escape' }, { value: 'kill', icon: Zap, keys: 'K' }, { value: 'pause', icon: Pause, keys: 'P' }, { value: 'cutBoth', icon: Scissors, keys: 'C' },
-  { value: 'cutOne', icon: MoveRight, keys: 'O' }, { value: 'partition', icon: Split, keys: 'D' }, { value: 'slow', icon: Hourglass, keys: 'S' },
+  { value: 'aim', icon: Crosshair, keys: 'Escape' },
+  { value: 'kill', icon: Zap, keys: 'K' },
+  { value: 'pause', icon: Pause, keys: 'P' },
+  { value: 'cutBoth', icon: Scissors, keys: 'C' },
+  { value: 'cutOne', icon: MoveRight, keys: 'O' },
+  { value: 'partition', icon: Split, keys: 'D' },
+  { value: 'slow', icon: Hourglass, keys: 'S' },
 ] as const
 type Tool = (typeof TOOLS)[number]['value']
-const LINK_FAULTS = { cutBoth: { cut: true }, cutOne: { cut: true, bothWays: false }, slow: { latencyMs: 200 } } as const
+const LINK_FAULTS = {
+  cutBoth: { cut: true },
+  cutOne: { cut: true, bothWays: false },
+  slow: { latencyMs: 200 },
+} as const
 const isForLinks = (each: Tool): each is keyof typeof LINK_FAULTS => each in LINK_FAULTS
 
-const props = defineProps<{ sandbox: Sandbox; nodes: readonly DrawingNode[]; links: readonly DrawingLink[]; aim: { readonly from: string; readonly to: string } | null; disabled: boolean }>()
+const props = defineProps<{
+  sandbox: Sandbox
+  nodes: readonly DrawingNode[]
+  links: readonly DrawingLink[]
+  aim: { readonly from: string; readonly to: string } | null
+  disabled: boolean
+}>()
 const emit = defineEmits<{ aim: [from: string, to: string]; split: [groups: readonly (readonly string[])[]] }>()
 const { t } = useI18n()
 const time = useTime()
 const tool = ref<Tool>('aim')
 const chosen = ref<string | null>(null)
 const tools = computed(() => TOOLS.map((each) => ({ ...each, text: t(`lab.tools.${each.value}`) })))
-useKeys(() => t('lab.tool'), () => (props.disabled ? [] : tools.value.map(({ value, keys, text }) => ({ keys, text, run: () => (tool.value = value) }))))
+useKeys(
+  () => t('lab.tool'),
+  () =>
+    props.disabled ? [] : tools.value.map(({ value, keys, text }) => ({ keys, text, run: () => (tool.value = value) })),
+)
 watch(tool, () => (chosen.value = null))
-watch(() => props.disabled, () => (tool.value = 'aim'))
+watch(
+  () => props.disabled,
+  () => (tool.value = 'aim'),
+)
 
 function onLink(from: string, to: string): void {
   chosen.value = null
-  if (isForLinks(tool.value)) void props.sandbox.addFault(linkFaultOf({ ...NO_FAULT, from, to, ...LINK_FAULTS[tool.value] }))
+  if (isForLinks(tool.value))
+    void props.sandbox.addFault(linkFaultOf({ ...NO_FAULT, from, to, ...LINK_FAULTS[tool.value] }))
   else if (tool.value === 'aim' && !props.disabled) emit('aim', from, to)
 }
 function onMember(id: string): void {
@@ -48,23 +71,75 @@ function onMember(id: string): void {
 
 <template>
   <div class="bar">
-    <Segmented v-if="time.isLive" v-model="tool" class="tools" :label="t('lab.tool')" :options="tools" :disabled="disabled" />
-    <p class="faint" aria-live="polite">{{ !time.isLive ? t('lab.past') : disabled ? t('lab.startFirst') : chosen && isForLinks(tool) ? t('cockpit.second', { name: chosen }) : t(`lab.toolHints.${tool}`) }}</p>
+    <Segmented
+      v-if="time.isLive"
+      v-model="tool"
+      class="tools"
+      :label="t('lab.tool')"
+      :options="tools"
+      :disabled="disabled"
+    />
+    <p class="faint" aria-live="polite">
+      {{
+        !time.isLive
+          ? t('lab.past')
+          : disabled
+            ? t('lab.startFirst')
+            : chosen && isForLinks(tool)
+              ? t('cockpit.second', { name: chosen })
+              : t(`lab.toolHints.${tool}`)
+      }}
+    </p>
   </div>
-  <div class="stage" :class="{ links: isForLinks(tool), members: tool === 'kill' || tool === 'pause' }" @keydown.esc.capture="tool = 'aim'">
+  <div
+    class="stage"
+    :class="{ links: isForLinks(tool), members: tool === 'kill' || tool === 'pause' }"
+    @keydown.esc.capture="tool = 'aim'"
+  >
     <ClusterDrawing
-      :label="t('lab.drawing')" :nodes="nodes" :links="links" :selected-node="chosen" :selected-link="aim" show-rtt :draws-line="tool === 'partition'"
-      @select="onMember" @select-link="onLink" @clear="chosen = null" @split="emit('split', $event)"
+      :label="t('lab.drawing')"
+      :nodes="nodes"
+      :links="links"
+      :selected-node="chosen"
+      :selected-link="aim"
+      show-rtt
+      :draws-line="tool === 'partition'"
+      @select="onMember"
+      @select-link="onLink"
+      @clear="chosen = null"
+      @split="emit('split', $event)"
     />
   </div>
 </template>
 
 <style scoped>
-.bar { display: grid; justify-items: start; gap: var(--space-1); padding: var(--space-2) var(--space-3) 0; }
-.tools { flex-wrap: wrap; }
-.stage { flex: 1; min-height: 150px; contain: strict; }
-.stage > * { position: absolute; }
-.links :deep(.half), .members :deep(.node) { cursor: crosshair; }
-.stage.links :deep(.half:hover .wire) { stroke: var(--state-lost); }
-@media (max-width: 1200px) { .tools :deep(svg) { display: none; } }
+.bar {
+  display: grid;
+  justify-items: start;
+  gap: var(--space-1);
+  padding: var(--space-2) var(--space-3) 0;
+}
+.tools {
+  flex-wrap: wrap;
+}
+.stage {
+  flex: 1;
+  min-height: 150px;
+  contain: strict;
+}
+.stage > * {
+  position: absolute;
+}
+.links :deep(.half),
+.members :deep(.node) {
+  cursor: crosshair;
+}
+.stage.links :deep(.half:hover .wire) {
+  stroke: var(--state-lost);
+}
+@media (max-width: 1200px) {
+  .tools :deep(svg) {
+    display: none;
+  }
+}
 </style>

@@ -5,19 +5,40 @@ import { useI18n } from 'vue-i18n'
 import { Button, Checkbox, Select, Slider } from '../../ui'
 import { doesSomething, NO_FAULT, type LinkDraft } from './model'
 
-const props = defineProps<{ members: readonly { readonly id: string; readonly name: string }[]; aim: { readonly from: string; readonly to: string } | null; disabled: boolean; busy: boolean }>()
+const props = defineProps<{
+  members: readonly { readonly id: string; readonly name: string }[]
+  aim: { readonly from: string; readonly to: string } | null
+  disabled: boolean
+  busy: boolean
+}>()
 const emit = defineEmits<{ apply: [draft: LinkDraft] }>()
 const { t } = useI18n()
-const draft = ref<LinkDraft>({ ...NO_FAULT, from: props.aim?.from ?? props.members[0]?.id ?? '', to: props.aim?.to ?? props.members[1]?.id ?? '' })
-watch(() => props.aim, (aim) => { if (aim) draft.value = { ...draft.value, ...aim } })
-// A member that left is no end of a link any more.
-watch(() => props.members, (members) => {
-  const isThere = (id: string): boolean => members.some((member) => member.id === id)
-  const { from, to } = draft.value
-  if (isThere(from) && isThere(to)) return
-  const start = isThere(from) ? from : (members[0]?.id ?? '')
-  draft.value = { ...draft.value, from: start, to: isThere(to) && to !== start ? to : (members.find((member) => member.id !== start)?.id ?? '') }
+const draft = ref<LinkDraft>({
+  ...NO_FAULT,
+  from: props.aim?.from ?? props.members[0]?.id ?? '',
+  to: props.aim?.to ?? props.members[1]?.id ?? '',
 })
+watch(
+  () => props.aim,
+  (aim) => {
+    if (aim) draft.value = { ...draft.value, ...aim }
+  },
+)
+// A member that left is no end of a link any more.
+watch(
+  () => props.members,
+  (members) => {
+    const isThere = (id: string): boolean => members.some((member) => member.id === id)
+    const { from, to } = draft.value
+    if (isThere(from) && isThere(to)) return
+    const start = isThere(from) ? from : (members[0]?.id ?? '')
+    draft.value = {
+      ...draft.value,
+      from: start,
+      to: isThere(to) && to !== start ? to : (members.find((member) => member.id !== start)?.id ?? ''),
+    }
+  },
+)
 const options = computed(() => props.members.map((member) => ({ value: member.id, text: member.name })))
 const set = (part: Partial<LinkDraft>): void => void (draft.value = { ...draft.value, ...part })
 
@@ -27,13 +48,40 @@ const KILOBYTES = [null, 10_000, 5_000, 1_000, 500, 200, 100, 50, 20, 10, 5, 1] 
 const LOSSES = [0, 1, 2, 5, 10, 20, 30, 50, 75, 100]
 const stepOf = (steps: readonly (number | null)[], value: number | null): number => Math.max(0, steps.indexOf(value))
 const sliders = computed(() => [
-  { key: 'latency', max: LATENCIES_MS.length - 1, step: stepOf(LATENCIES_MS, draft.value.latencyMs), text: `${draft.value.latencyMs} ms`, set: (step: number) => set({ latencyMs: LATENCIES_MS[step] ?? 0 }) },
-  { key: 'jitter', max: LATENCIES_MS.length - 1, step: stepOf(LATENCIES_MS, draft.value.jitterMs), text: `± ${draft.value.jitterMs} ms`, set: (step: number) => set({ jitterMs: LATENCIES_MS[step] ?? 0 }) },
-  { key: 'loss', max: LOSSES.length - 1, step: stepOf(LOSSES, draft.value.lossPercent), text: `${draft.value.lossPercent} %`, set: (step: number) => set({ lossPercent: LOSSES[step] ?? 0 }) },
-  { key: 'duplication', max: LOSSES.length - 1, step: stepOf(LOSSES, draft.value.duplicationPercent), text: `${draft.value.duplicationPercent} %`, set: (step: number) => set({ duplicationPercent: LOSSES[step] ?? 0 }) },
   {
-    key: 'bandwidth', max: KILOBYTES.length - 1, step: stepOf(KILOBYTES, draft.value.kilobytesPerSecond),
-    text: draft.value.kilobytesPerSecond === null ? t('lab.link.unlimited') : `${draft.value.kilobytesPerSecond} kB/s`, set: (step: number) => set({ kilobytesPerSecond: KILOBYTES[step] ?? null }),
+    key: 'latency',
+    max: LATENCIES_MS.length - 1,
+    step: stepOf(LATENCIES_MS, draft.value.latencyMs),
+    text: `${draft.value.latencyMs} ms`,
+    set: (step: number) => set({ latencyMs: LATENCIES_MS[step] ?? 0 }),
+  },
+  {
+    key: 'jitter',
+    max: LATENCIES_MS.length - 1,
+    step: stepOf(LATENCIES_MS, draft.value.jitterMs),
+    text: `± ${draft.value.jitterMs} ms`,
+    set: (step: number) => set({ jitterMs: LATENCIES_MS[step] ?? 0 }),
+  },
+  {
+    key: 'loss',
+    max: LOSSES.length - 1,
+    step: stepOf(LOSSES, draft.value.lossPercent),
+    text: `${draft.value.lossPercent} %`,
+    set: (step: number) => set({ lossPercent: LOSSES[step] ?? 0 }),
+  },
+  {
+    key: 'duplication',
+    max: LOSSES.length - 1,
+    step: stepOf(LOSSES, draft.value.duplicationPercent),
+    text: `${draft.value.duplicationPercent} %`,
+    set: (step: number) => set({ duplicationPercent: LOSSES[step] ?? 0 }),
+  },
+  {
+    key: 'bandwidth',
+    max: KILOBYTES.length - 1,
+    step: stepOf(KILOBYTES, draft.value.kilobytesPerSecond),
+    text: draft.value.kilobytesPerSecond === null ? t('lab.link.unlimited') : `${draft.value.kilobytesPerSecond} kB/s`,
+    set: (step: number) => set({ kilobytesPerSecond: KILOBYTES[step] ?? null }),
   },
 ])
 </script>
@@ -41,30 +89,98 @@ const sliders = computed(() => [
 <template>
   <form class="form" @submit.prevent="emit('apply', draft)">
     <div class="ends">
-      <Select size="s" :model-value="draft.from" :label="t('lab.link.from')" :options="options" :disabled="disabled" @update:model-value="set({ from: $event })" />
+      <Select
+        size="s"
+        :model-value="draft.from"
+        :label="t('lab.link.from')"
+        :options="options"
+        :disabled="disabled"
+        @update:model-value="set({ from: $event })"
+      />
       <span aria-hidden="true">{{ draft.bothWays ? '⇄' : '→' }}</span>
-      <Select size="s" :model-value="draft.to" :label="t('lab.link.to')" :options="options" :disabled="disabled" @update:model-value="set({ to: $event })" />
-      <Checkbox :model-value="draft.bothWays" :label="t('lab.link.bothWays')" :disabled="disabled" @update:model-value="set({ bothWays: $event })" />
+      <Select
+        size="s"
+        :model-value="draft.to"
+        :label="t('lab.link.to')"
+        :options="options"
+        :disabled="disabled"
+        @update:model-value="set({ to: $event })"
+      />
+      <Checkbox
+        :model-value="draft.bothWays"
+        :label="t('lab.link.bothWays')"
+        :disabled="disabled"
+        @update:model-value="set({ bothWays: $event })"
+      />
     </div>
     <div v-for="slider of sliders" :key="slider.key" class="measure" :class="{ off: draft.cut }">
       <span class="label">{{ t(`lab.link.${slider.key}`) }}</span>
-      <Slider :model-value="slider.step" :label="t(`lab.link.${slider.key}`)" :max="slider.max" :text="slider.text" :disabled="disabled || draft.cut" @update:model-value="slider.set" />
+      <Slider
+        :model-value="slider.step"
+        :label="t(`lab.link.${slider.key}`)"
+        :max="slider.max"
+        :text="slider.text"
+        :disabled="disabled || draft.cut"
+        @update:model-value="slider.set"
+      />
       <output>{{ slider.text }}</output>
     </div>
     <div class="foot">
-      <Button type="submit" size="s" variant="primary" :disabled="disabled || !doesSomething({ ...draft, cut: false })" :busy="busy">{{ t('lab.link.apply') }}</Button>
-      <Button size="s" variant="danger" :disabled="disabled || draft.from === draft.to" :busy="busy" @press="emit('apply', { ...draft, cut: true })">{{ t('lab.link.cut') }}</Button>
+      <Button
+        type="submit"
+        size="s"
+        variant="primary"
+        :disabled="disabled || !doesSomething({ ...draft, cut: false })"
+        :busy="busy"
+        >{{ t('lab.link.apply') }}</Button
+      >
+      <Button
+        size="s"
+        variant="danger"
+        :disabled="disabled || draft.from === draft.to"
+        :busy="busy"
+        @press="emit('apply', { ...draft, cut: true })"
+        >{{ t('lab.link.cut') }}</Button
+      >
       <span v-if="draft.from === draft.to" class="faint">{{ t('lab.link.same') }}</span>
     </div>
   </form>
 </template>
 
 <style scoped>
-.form { display: flex; flex-direction: column; gap: var(--space-2); }
-.ends { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); }
-.measure { display: grid; grid-template-columns: 62px minmax(0, 1fr) 72px; gap: var(--space-2); align-items: center; }
-.label { font-size: var(--text-s); color: var(--text-2); }
-output { text-align: right; font-variant-numeric: tabular-nums; }
-.off { opacity: 0.5; }
-.foot { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); padding-top: var(--space-1); }
+.form {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-2);
+}
+.ends {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+}
+.measure {
+  display: grid;
+  grid-template-columns: 62px minmax(0, 1fr) 72px;
+  gap: var(--space-2);
+  align-items: center;
+}
+.label {
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
+output {
+  text-align: right;
+  font-variant-numeric: tabular-nums;
+}
+.off {
+  opacity: 0.5;
+}
+.foot {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+  padding-top: var(--space-1);
+}
 </style>

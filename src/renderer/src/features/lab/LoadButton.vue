@@ -25,22 +25,49 @@ function apply(): void {
 </script>
 
 <template>
-  <Badge v-if="isRunning" tone="ok">{{ rate ? t('cockpit.running', { rate: format.number(rate) }) : t('cockpit.full') }}</Badge>
+  <Badge v-if="isRunning" tone="ok">{{
+    rate ? t('cockpit.running', { rate: format.number(rate) }) : t('cockpit.full')
+  }}</Badge>
   <div class="load">
-    <Button class="main" :variant="isRunning ? 'default' : 'primary'" :disabled="disabled" :busy="load.busy.value" @press="isRunning ? load.stop() : load.start()">
-      <template #icon><component :is="isRunning ? Square : Play" :size="13" aria-hidden="true" /></template>{{ t(isRunning ? 'lab.load.stopLoad' : 'lab.load.start') }}
+    <Button
+      class="main"
+      :variant="isRunning ? 'default' : 'primary'"
+      :disabled="disabled"
+      :busy="load.busy.value"
+      @press="isRunning ? load.stop() : load.start()"
+    >
+      <template #icon><component :is="isRunning ? Square : Play" :size="13" aria-hidden="true" /></template
+      >{{ t(isRunning ? 'lab.load.stopLoad' : 'lab.load.start') }}
     </Button>
     <PopoverRoot v-model:open="isOpen">
-      <PopoverTrigger as-child :disabled="disabled"><Button class="arrow" :aria-label="t('cockpit.settings')"><ChevronDown :size="14" aria-hidden="true" /></Button></PopoverTrigger>
+      <PopoverTrigger as-child :disabled="disabled"
+        ><Button class="arrow" :aria-label="t('cockpit.settings')"><ChevronDown :size="14" aria-hidden="true" /></Button
+      ></PopoverTrigger>
       <PopoverContent class="q-floating" align="end" :side-offset="4" :collision-padding="8">
         <form @submit.prevent="apply">
-          <Field :label="t('lab.load.rate')"><NumberInput v-model="draft.ratePerSecond" :min="1" :max="200000" :step="10" unit="/s" :disabled="draft.unlimited" /></Field>
+          <Field :label="t('lab.load.rate')"
+            ><NumberInput
+              v-model="draft.ratePerSecond"
+              :min="1"
+              :max="200000"
+              :step="10"
+              unit="/s"
+              :disabled="draft.unlimited"
+          /></Field>
           <Checkbox v-model="draft.unlimited" :label="t('lab.load.unlimited')" />
           <Field :label="t('lab.load.clients')"><NumberInput v-model="draft.clients" :min="1" :max="512" /></Field>
-          <Field :label="t('lab.load.valueBytes')"><NumberInput v-model="draft.valueBytes" :min="1" :max="65536" :step="64" unit="B" /></Field>
+          <Field :label="t('lab.load.valueBytes')"
+            ><NumberInput v-model="draft.valueBytes" :min="1" :max="65536" :step="64" unit="B"
+          /></Field>
           <div>
             <p class="share">{{ t('lab.load.readShare') }}<output>{{ draft.readPercent }} %</output></p>
-            <Slider v-model="draft.readPercent" :label="t('lab.load.readShare')" :max="100" :step="5" :text="`${draft.readPercent} %`" />
+            <Slider
+              v-model="draft.readPercent"
+              :label="t('lab.load.readShare')"
+              :max="100"
+              :step="5"
+              :text="`${draft.readPercent} %`"
+            />
           </div>
           <Button type="submit" variant="primary">{{ t(isRunning ? 'lab.load.adjust' : 'lab.load.start') }}</Button>
         </form>
@@ -50,9 +77,26 @@ function apply(): void {
 </template>
 
 <style scoped>
-.load { display: flex; }
-.load .main { border-radius: var(--radius-m) 0 0 var(--radius-m); }
-.load .arrow { padding: 0 var(--space-2); border-left: 0; border-radius: 0 var(--radius-m) var(--radius-m) 0; }
-form { display: grid; gap: var(--space-3); width: 240px; padding: var(--space-3); }
-.share { display: flex; justify-content: space-between; font-weight: var(--weight-medium); }
+.load {
+  display: flex;
+}
+.load .main {
+  border-radius: var(--radius-m) 0 0 var(--radius-m);
+}
+.load .arrow {
+  padding: 0 var(--space-2);
+  border-left: 0;
+  border-radius: 0 var(--radius-m) var(--radius-m) 0;
+}
+form {
+  display: grid;
+  gap: var(--space-3);
+  width: 240px;
+  padding: var(--space-3);
+}
+.share {
+  display: flex;
+  justify-content: space-between;
+  font-weight: var(--weight-medium);
+}
 </style>

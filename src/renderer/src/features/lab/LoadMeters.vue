@@ -12,7 +12,13 @@ import type { FaultRow } from './faults'
 import { LOAD_METRICS, METER_SPAN_MS, minuteOf, type LoadMetric } from './meters'
 import type { Load } from './useLoad'
 
-const props = defineProps<{ clusterId: string; load: Load; rows: readonly FaultRow[]; lies: boolean; disabled: boolean }>()
+const props = defineProps<{
+  clusterId: string
+  load: Load
+  rows: readonly FaultRow[]
+  lies: boolean
+  disabled: boolean
+}>()
 const { t, locale } = useI18n()
 const time = useTime()
 const format = useFormat()
@@ -27,11 +33,16 @@ const HEADROOM = 1.5
 const state = shallowRef(props.load.state.value)
 watch([() => time.nowMs, () => props.load.isRunning.value], () => (state.value = props.load.state.value))
 const recordedToMs = computed(() => time.viewMs ?? state.value?.startedAtMs ?? Date.now())
-const recorded = useSeries(props.clusterId, shallowRef(LOAD_METRICS), computed(() => ({ fromMs: recordedToMs.value - METER_SPAN_MS - SPARE_MS, toMs: recordedToMs.value + SPARE_MS })))
+const recorded = useSeries(
+  props.clusterId,
+  shallowRef(LOAD_METRICS),
+  computed(() => ({ fromMs: recordedToMs.value - METER_SPAN_MS - SPARE_MS, toMs: recordedToMs.value + SPARE_MS })),
+)
 const isIdle = computed(() => time.isLive && !props.load.isRunning.value)
 
 const rate = (value: number): string => format.value.number(value, value < 10 && value % 1 !== 0 ? 1 : 0)
-const minute = (metric: LoadMetric): readonly ChartPoint[] => minuteOf(metric, state.value?.samples ?? [], recorded.series.value ?? [], time.atMs)
+const minute = (metric: LoadMetric): readonly ChartPoint[] =>
+  minuteOf(metric, state.value?.samples ?? [], recorded.series.value ?? [], time.atMs)
 function latest(points: readonly ChartPoint[], text: (value: number) => string): string | null {
   const point = pointAt(points, time.atMs)
   return point ? text(point.y) : null
@@ -43,21 +54,66 @@ const meters = computed(() => {
   const trouble = minute('load-errors-per-second').map(({ x, y }) => ({ x, y: y + (pointAt(unknown, x)?.y ?? 0) }))
   const [p50, unanswered] = [latest(minute('load-p50-ms'), milliseconds), latest(unknown, rate)]
   return [
-    { id: 'throughput', name: t('lab.load.throughput'), points: minute('load-operations-per-second'), text: rate, unit: '/s', note: asked && t('cockpit.asked', { rate: rate(asked) }) },
-    { id: 'latency', name: 'p99', points: minute('load-p99-ms'), text: milliseconds, unit: '', note: p50 && `p50 ${p50}` },
-    { id: 'trouble', name: t('lab.load.totalErrors'), points: trouble, text: rate, unit: '/s', note: unanswered && t('cockpit.unanswered', { rate: unanswered }) },
-  ].map((meter) => ({ ...meter, ceiling: meter.id === 'throughput' && asked ? asked * HEADROOM : 10, series: [{ id: meter.id, label: meter.name, colour: 1, points: meter.points }] }))
+    {
+      id: 'throughput',
+      name: t('lab.load.throughput'),
+      points: minute('load-operations-per-second'),
+      text: rate,
+      unit: '/s',
+      note: asked && t('cockpit.asked', { rate: rate(asked) }),
+    },
+    {
+      id: 'latency',
+      name: 'p99',
+      points: minute('load-p99-ms'),
+      text: milliseconds,
+      unit: '',
+      note: p50 && `p50 ${p50}`,
+    },
+    {
+      id: 'trouble',
+      name: t('lab.load.totalErrors'),
+      points: trouble,
+      text: rate,
+      unit: '/s',
+      note: unanswered && t('cockpit.unanswered', { rate: unanswered }),
+    },
+  ].map((meter) => ({
+    ...meter,
+    ceiling: meter.id === 'throughput' && asked ? asked * HEADROOM : 10,
+    series: [{ id: meter.id, label: meter.name, colour: 1, points: meter.points }],
+  }))
 })
-const ticks = computed(() => [METER_SPAN_MS, METER_SPAN_MS / 2, 0].map((agoMs) => (time.isLive ? t('cockpit.ago', agoMs / 1_000) : format.value.clock(time.atMs - agoMs))))
-const marks = computed(() => props.rows.flatMap(({ number, incident }) => (incident?.parts ?? []).filter(({ kind }) => kind === 'fault').map(({ atMs, sentence }) => (
-  { atMs, label: String(number), text: `${t('cockpit.fault', { n: number })}: ${tell(sentence)}` }))))
+const ticks = computed(() =>
+  [METER_SPAN_MS, METER_SPAN_MS / 2, 0].map((agoMs) =>
+    time.isLive ? t('cockpit.ago', agoMs / 1_000) : format.value.clock(time.atMs - agoMs),
+  ),
+)
+const marks = computed(() =>
+  props.rows.flatMap(({ number, incident }) =>
+    (incident?.parts ?? [])
+      .filter(({ kind }) => kind === 'fault')
+      .map(({ atMs, sentence }) => ({
+        atMs,
+        label: String(number),
+        text: `${t('cockpit.fault', { n: number })}: ${tell(sentence)}`,
+      })),
+  ),
+)
 </script>
 
 <template>
   <section class="meters" :aria-label="t('cockpit.meters')">
     <Notice v-if="time.isLive && state?.reason" severity="warning"><span lang="en">{{ state.reason }}</span></Notice>
-    <p v-if="isIdle" class="idle">{{ t('cockpit.needsLoad') }}<Button size="s" :disabled="disabled" :busy="load.busy.value" @press="load.start()">{{ t('lab.load.start') }}</Button></p>
-    <p v-else-if="!time.isLive && recorded.series.value && meters[0]?.points.length === 0" class="idle">{{ t('cockpit.noLoadThen') }}</p>
+    <p v-if="isIdle" class="idle">
+      {{ t('cockpit.needsLoad')
+      }}<Button size="s" :disabled="disabled" :busy="load.busy.value" @press="load.start()">{{
+        t('lab.load.start')
+      }}</Button>
+    </p>
+    <p v-else-if="!time.isLive && recorded.series.value && meters[0]?.points.length === 0" class="idle">
+      {{ t('cockpit.noLoadThen') }}
+    </p>
     <div v-for="meter of meters" :key="meter.id" class="meter" role="group" :aria-label="meter.name">
       <div class="reading">
         <h2>{{ meter.name }}</h2>
@@ -65,29 +121,98 @@ const marks = computed(() => props.rows.flatMap(({ number, incident }) => (incid
         <small>{{ meter.note }}</small>
       </div>
       <TimeChart
-        :label="t(`lab.load.charts.${meter.id}`)" :series="meter.series" :marks="marks" :from-ms="time.atMs - METER_SPAN_MS" :to-ms="time.atMs" :locale="locale" :format-value="meter.text"
-        :no-value-text="t('page.noValue')" :ceiling-at-least="meter.ceiling" bare @seek="time.goTo"
+        :label="t(`lab.load.charts.${meter.id}`)"
+        :series="meter.series"
+        :marks="marks"
+        :from-ms="time.atMs - METER_SPAN_MS"
+        :to-ms="time.atMs"
+        :locale="locale"
+        :format-value="meter.text"
+        :no-value-text="t('page.noValue')"
+        :ceiling-at-least="meter.ceiling"
+        bare
+        @seek="time.goTo"
       />
     </div>
     <p class="axis" aria-hidden="true"><small v-for="tick of ticks" :key="tick">{{ tick }}</small></p>
     <dl v-if="time.isLive && state && (state.running || state.samples.length > 0)">
-      <div><dt>{{ t('lab.load.totalCompleted') }}</dt><dd>{{ format.number(state.totals.completed) }}</dd></div>
-      <div><dt>{{ t('lab.load.totalErrors') }}</dt><dd>{{ format.number(state.totals.errors) }}</dd></div>
-      <div :title="t('lab.load.unknownHint')"><dt>{{ t('lab.load.totalUnknown') }}</dt><dd>{{ format.number(state.totals.unknownOutcomes) }}</dd></div>
-      <div v-if="lies" :title="t('lab.load.outvotedHint')"><dt>{{ t('lab.load.totalOutvoted') }}</dt><dd>{{ format.number(state.totals.outvoted) }}</dd></div>
+      <div>
+        <dt>{{ t('lab.load.totalCompleted') }}</dt>
+        <dd>{{ format.number(state.totals.completed) }}</dd>
+      </div>
+      <div>
+        <dt>{{ t('lab.load.totalErrors') }}</dt>
+        <dd>{{ format.number(state.totals.errors) }}</dd>
+      </div>
+      <div :title="t('lab.load.unknownHint')">
+        <dt>{{ t('lab.load.totalUnknown') }}</dt>
+        <dd>{{ format.number(state.totals.unknownOutcomes) }}</dd>
+      </div>
+      <div v-if="lies" :title="t('lab.load.outvotedHint')">
+        <dt>{{ t('lab.load.totalOutvoted') }}</dt>
+        <dd>{{ format.number(state.totals.outvoted) }}</dd>
+      </div>
     </dl>
   </section>
 </template>
 
 <style scoped>
-.meters { display: flex; flex-direction: column; border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); overflow: hidden auto; }
-.meters > * + * { border-top: 1px solid var(--line); }
-.idle { display: flex; align-items: center; justify-content: space-between; gap: var(--space-2); padding: 6px var(--space-3); font-weight: var(--weight-medium); }
-.meter { display: grid; grid-template: minmax(0, 1fr) / 116px minmax(0, 1fr); flex: 1; min-height: 66px; padding: var(--space-1) var(--space-3); }
-.meters .axis { display: flex; justify-content: space-between; padding: 0 var(--space-3) 2px calc(116px + var(--space-3)); border: 0; }
-.reading { display: flex; flex-direction: column; white-space: nowrap; line-height: 1.3; }
-h2 { font-size: var(--text-s); font-weight: var(--weight-medium); color: var(--text-2); }
-dl { display: flex; flex-wrap: wrap; gap: 0 var(--space-3); padding: var(--space-1) var(--space-3); font-size: var(--text-s); font-variant-numeric: tabular-nums; }
-dl div { display: flex; gap: var(--space-1); }
-dt { color: var(--text-3); }
+.meters {
+  display: flex;
+  flex-direction: column;
+  border: 1px solid var(--line);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+  overflow: hidden auto;
+}
+.meters > * + * {
+  border-top: 1px solid var(--line);
+}
+.idle {
+  display: flex;
+  align-items: center;
+  justify-content: space-between;
+  gap: var(--space-2);
+  padding: 6px var(--space-3);
+  font-weight: var(--weight-medium);
+}
+.meter {
+  display: grid;
+  grid-template: minmax(0, 1fr) / 116px minmax(0, 1fr);
+  flex: 1;
+  min-height: 66px;
+  padding: var(--space-1) var(--space-3);
+}
+.meters .axis {
+  display: flex;
+  justify-content: space-between;
+  padding: 0 var(--space-3) 2px calc(116px + var(--space-3));
+  border: 0;
+}
+.reading {
+  display: flex;
+  flex-direction: column;
+  white-space: nowrap;
+  line-height: 1.3;
+}
+h2 {
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+  color: var(--text-2);
+}
+dl {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 0 var(--space-3);
+  padding: var(--space-1) var(--space-3);
+  font-size: var(--text-s);
+  font-variant-numeric: tabular-nums;
+}
+dl div {
+  display: flex;
+  gap: var(--space-1);
+}
+dt {
+  color: var(--text-3);
+}
 </style>

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** The members below the drawing, each with the two things most often done to it. The past has no processes and no buttons. */
+/**
+ * The members below the drawing, each with the two things most often done to it. The past has no processes and no
+ * buttons.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SandboxNode } from '../../../../contract/sandbox'
@@ -12,21 +15,39 @@ import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 const props = defineProps<{ sandbox: Sandbox; nodes: readonly DrawingNode[] }>()
 const { t } = useI18n()
 const QUICK: readonly NodeAction[] = ['kill', 'start', 'pause', 'resume']
-const quickFor = ({ state }: SandboxNode): readonly NodeAction[] => QUICK.filter((action) => actionsFor(state).includes(action))
-const cells = computed(() => props.nodes.map((node) => ({ node, process: props.sandbox.canAct.value ? props.sandbox.state.value?.nodes.find(({ nodeId }) => nodeId === node.id) : undefined })))
+const quickFor = ({ state }: SandboxNode): readonly NodeAction[] =>
+  QUICK.filter((action) => actionsFor(state).includes(action))
+const cells = computed(() =>
+  props.nodes.map((node) => ({
+    node,
+    process: props.sandbox.canAct.value
+      ? props.sandbox.state.value?.nodes.find(({ nodeId }) => nodeId === node.id)
+      : undefined,
+  })),
+)
 </script>
 
 <template>
   <ul class="strip" :aria-label="t('topology.members')">
     <li v-for="{ node, process } of cells" :key="node.id">
-      <p class="who" :title="node.roleText"><svg width="15" height="15" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="node.glyph" /></svg><b>{{ node.name }}</b><span>{{ node.roleText }}</span></p>
+      <p class="who" :title="node.roleText">
+        <svg width="15" height="15" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="node.glyph" /></svg
+        ><b>{{ node.name }}</b><span>{{ node.roleText }}</span>
+      </p>
       <template v-if="process">
-        <small :title="process.reason">{{ process.pid === null ? t('cockpit.noPid') : t('cockpit.pid', { pid: process.pid }) }}</small>
+        <small :title="process.reason">{{
+          process.pid === null ? t('cockpit.noPid') : t('cockpit.pid', { pid: process.pid })
+        }}</small>
         <div class="actions" role="group" :aria-label="t('sandbox.actions.label', { name: node.id })">
           <!-- By place, so that the focus stays when Kill becomes Start. -->
           <Button
-            v-for="(action, at) of quickFor(process)" :key="at" size="s" :variant="isHarsh(action) ? 'danger' : 'default'" :busy="sandbox.busy.value.has(node.id)"
-            :disabled="sandbox.state.value?.phase === 'stopped'" @press="sandbox.node(node.id, action)"
+            v-for="(action, at) of quickFor(process)"
+            :key="at"
+            size="s"
+            :variant="isHarsh(action) ? 'danger' : 'default'"
+            :busy="sandbox.busy.value.has(node.id)"
+            :disabled="sandbox.state.value?.phase === 'stopped'"
+            @press="sandbox.node(node.id, action)"
           >
             {{ t(`sandbox.actions.${action}`) }}
           </Button>
@@ -37,10 +58,34 @@ const cells = computed(() => props.nodes.map((node) => ({ node, process: props.s
 </template>
 
 <style scoped>
-.strip { display: grid; grid-template-columns: repeat(auto-fit, minmax(104px, 1fr)); margin-right: -1px; }
-li { padding: var(--space-2) 0 var(--space-2) var(--space-2); border: solid var(--line); border-width: 1px 1px 0 0; }
-.who { display: flex; align-items: center; gap: 5px; white-space: nowrap; }
-.who b { font-weight: var(--weight-strong); }
-.who span { overflow: hidden; text-overflow: ellipsis; color: var(--text-2); }
-.actions { display: flex; flex-wrap: wrap; gap: var(--space-1); margin-top: var(--space-1); }
+.strip {
+  display: grid;
+  grid-template-columns: repeat(auto-fit, minmax(104px, 1fr));
+  margin-right: -1px;
+}
+li {
+  padding: var(--space-2) 0 var(--space-2) var(--space-2);
+  border: solid var(--line);
+  border-width: 1px 1px 0 0;
+}
+.who {
+  display: flex;
+  align-items: center;
+  gap: 5px;
+  white-space: nowrap;
+}
+.who b {
+  font-weight: var(--weight-strong);
+}
+.who span {
+  overflow: hidden;
+  text-overflow: ellipsis;
+  color: var(--text-2);
+}
+.actions {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-1);
+  margin-top: var(--space-1);
+}
 </style>

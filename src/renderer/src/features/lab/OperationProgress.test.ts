@@ -6,14 +6,45 @@ import { SANDBOX_TIMING } from '../../../../contract/agent'
 import type { Operation } from '../../../../contract/operations'
 import OperationProgress from './OperationProgress.vue'
 
-const words = { operations: { progress: '{done} of {all}', phases: { running: '{what} runs', failed: '{what} stopped' }, kinds: { options: 'options', replace: '{name} for {old}' } } }
-const i18n = createI18n({ legacy: false, locale: 'en', missingWarn: false, fallbackWarn: false, messages: { en: words } })
-const running: Operation = { kind: 'options', startedAtMs: 0, phase: 'running', steps: [{ nodeId: 'n2', step: 'done' }, { nodeId: 'n1', step: 'awaiting-quorum' }], failure: null }
-const common = { clusterId: 'c', credentialsFile: '/d/credentials.json', protocol: 'raft', phase: 'running', faults: [], options: {}, timing: SANDBOX_TIMING, nodes: [] } as const
-const show = (over: Partial<Operation>) => mount(OperationProgress, {
-  props: { state: { ...common, operation: { ...running, ...over } }, disabled: false, busy: false },
-  global: { plugins: [i18n, createPinia()] },
+const words = {
+  operations: {
+    progress: '{done} of {all}',
+    phases: { running: '{what} runs', failed: '{what} stopped' },
+    kinds: { options: 'options', replace: '{name} for {old}' },
+  },
+}
+const i18n = createI18n({
+  legacy: false,
+  locale: 'en',
+  missingWarn: false,
+  fallbackWarn: false,
+  messages: { en: words },
 })
+const running: Operation = {
+  kind: 'options',
+  startedAtMs: 0,
+  phase: 'running',
+  steps: [
+    { nodeId: 'n2', step: 'done' },
+    { nodeId: 'n1', step: 'awaiting-quorum' },
+  ],
+  failure: null,
+}
+const common = {
+  clusterId: 'c',
+  credentialsFile: '/d/credentials.json',
+  protocol: 'raft',
+  phase: 'running',
+  faults: [],
+  options: {},
+  timing: SANDBOX_TIMING,
+  nodes: [],
+} as const
+const show = (over: Partial<Operation>) =>
+  mount(OperationProgress, {
+    props: { state: { ...common, operation: { ...running, ...over } }, disabled: false, busy: false },
+    global: { plugins: [i18n, createPinia()] },
+  })
 
 it('tells member by member how far a change is, to those who listen too, and lets it be cancelled once', async () => {
   const progress = show({})
@@ -26,9 +57,18 @@ it('tells member by member how far a change is, to those who listen too, and let
 })
 it('says who comes for whom, why it stopped, where, and what to do', () => {
   const failure = { code: 'not-caught-up', message: 'n4 has not caught up within 60 s.', hint: 'Remove n4.' }
-  const text = show({ kind: 'replace', phase: 'failed', steps: [{ nodeId: 'n4', step: 'failed' }, { nodeId: 'n2', step: 'waiting' }], failure }).text()
+  const text = show({
+    kind: 'replace',
+    phase: 'failed',
+    steps: [
+      { nodeId: 'n4', step: 'failed' },
+      { nodeId: 'n2', step: 'waiting' },
+    ],
+    failure,
+  }).text()
   expect(text).toContain('n4 for n2 stopped')
   expect(text).toContain('n4 has not caught up within 60 s. Remove n4.')
   expect(text).toContain('n4 operations.steps.failed')
 })
-it('has no end that is known where nothing but one step is done', () => expect(show({ kind: 'add', steps: [] }).find('[role=progressbar]').attributes('aria-valuenow')).toBeUndefined())
+it('has no end that is known where nothing but one step is done', () =>
+  expect(show({ kind: 'add', steps: [] }).find('[role=progressbar]').attributes('aria-valuenow')).toBeUndefined())

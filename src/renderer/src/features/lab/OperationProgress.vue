@@ -16,19 +16,29 @@ const tellFailure = useFailure()
 /** A change of the options that stopped is told for as long as members are left. */
 const operation = computed(() => {
   const { operation: last } = props.state
-  return isUnderWay(last) || (last?.phase === 'failed' && (last.kind !== 'options' || outdatedIn(props.state).length > 0)) ? last : null
+  return isUnderWay(last) ||
+    (last?.phase === 'failed' && (last.kind !== 'options' || outdatedIn(props.state).length > 0))
+    ? last
+    : null
 })
 const cancellable = computed(() => CANCELLABLE.find((kind) => kind === operation.value?.kind))
 const slots = computed(() => (operation.value?.steps.length === 0 ? operation.value.shards : undefined))
 const all = computed(() => slots.value?.slots ?? operation.value?.steps.length ?? 0)
-const done = computed(() => slots.value?.slotsMoved ?? operation.value?.steps.filter(({ step }) => step === 'done').length ?? 0)
+const done = computed(
+  () => slots.value?.slotsMoved ?? operation.value?.steps.filter(({ step }) => step === 'done').length ?? 0,
+)
 const titleOf = ({ kind, phase, steps: [first, second] }: Operation): string =>
-  t(`operations.phases.${phase}`, { what: t(`operations.kinds.${kind}`, { name: first?.nodeId ?? '', old: second?.nodeId ?? '' }) })
-watch(() => props.state.operation, (now, before) => {
-  if (!now || isUnderWay(now) || !isUnderWay(before)) return
-  if (now.phase === 'failed') toasts.withdraw('operation')
-  else toasts.update('operation', titleOf(now))
-})
+  t(`operations.phases.${phase}`, {
+    what: t(`operations.kinds.${kind}`, { name: first?.nodeId ?? '', old: second?.nodeId ?? '' }),
+  })
+watch(
+  () => props.state.operation,
+  (now, before) => {
+    if (!now || isUnderWay(now) || !isUnderWay(before)) return
+    if (now.phase === 'failed') toasts.withdraw('operation')
+    else toasts.update('operation', titleOf(now))
+  },
+)
 </script>
 
 <template>
@@ -36,25 +46,74 @@ watch(() => props.state.operation, (now, before) => {
     <FailureNotice v-if="operation.failure" :words="tellFailure(operation.failure)" :title="titleOf(operation)" />
     <template v-else>
       <div class="line">
-        <p role="status">{{ titleOf(operation) }} <span v-if="all > 0">{{ slots ? t('shards.moves.moved', { moved: done, all }) : t('operations.progress', { done, all }) }}</span></p>
-        <Button v-if="cancellable" size="s" :disabled="disabled || operation.phase !== 'running'" :busy="busy" @press="emit('cancel', cancellable)">{{ t('operations.cancel') }}</Button>
+        <p role="status">
+          {{ titleOf(operation) }}
+          <span v-if="all > 0">{{
+            slots ? t('shards.moves.moved', { moved: done, all }) : t('operations.progress', { done, all })
+          }}</span>
+        </p>
+        <Button
+          v-if="cancellable"
+          size="s"
+          :disabled="disabled || operation.phase !== 'running'"
+          :busy="busy"
+          @press="emit('cancel', cancellable)"
+          >{{ t('operations.cancel') }}</Button
+        >
       </div>
       <Progress :label="t('operations.label')" :value="all > 0 ? done : null" :max="all" />
     </template>
     <ol>
-      <li v-for="{ nodeId, step } of operation.steps" :key="nodeId" :class="step"><strong>{{ nodeId }}</strong> {{ t(`operations.steps.${step}`) }}</li>
+      <li v-for="{ nodeId, step } of operation.steps" :key="nodeId" :class="step">
+        <strong>{{ nodeId }}</strong> {{ t(`operations.steps.${step}`) }}
+      </li>
     </ol>
   </section>
 </template>
 
 <style scoped>
-.operation { display: grid; gap: var(--space-2); padding: var(--space-3); border: 1px solid var(--line); border-radius: var(--radius-m); background: var(--surface-1); }
-.line { display: flex; align-items: center; justify-content: space-between; gap: var(--space-3); }
-ol { display: flex; flex-wrap: wrap; gap: var(--space-1) var(--space-4); color: var(--text-2); }
-strong { font-weight: var(--weight-strong); color: var(--text-1); }
-.waiting { color: var(--text-3); }
-.done { color: var(--state-ok); }
-.awaiting-member, .awaiting-quorum { color: var(--state-risk); }
-.failed { color: var(--state-lost); }
-.handing-over, .restarting, .catching-up, .changing, .removing { color: var(--accent); }
+.operation {
+  display: grid;
+  gap: var(--space-2);
+  padding: var(--space-3);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
+  background: var(--surface-1);
+}
+.line {
+  display: flex;
+  align-items: center;
+  justify-content: space-between;
+  gap: var(--space-3);
+}
+ol {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-1) var(--space-4);
+  color: var(--text-2);
+}
+strong {
+  font-weight: var(--weight-strong);
+  color: var(--text-1);
+}
+.waiting {
+  color: var(--text-3);
+}
+.done {
+  color: var(--state-ok);
+}
+.awaiting-member,
+.awaiting-quorum {
+  color: var(--state-risk);
+}
+.failed {
+  color: var(--state-lost);
+}
+.handing-over,
+.restarting,
+.catching-up,
+.changing,
+.removing {
+  color: var(--accent);
+}
 </style>

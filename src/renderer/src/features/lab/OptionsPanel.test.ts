@@ -7,22 +7,54 @@ import type { SandboxState } from '../../../../contract/sandbox'
 import OptionsPanel from './OptionsPanel.vue'
 
 const [usual, often] = [optionsOf('raft'), optionsOf('raft', { snapshotAfterEntries: 500 })]
-const node = (nodeId: string, runsWith: ProtocolOptions | null): SandboxState['nodes'][number] => ({ nodeId, member: 'voter', state: 'running', pid: 7, address: '127.0.0.1', port: 1, directory: '/d', restarts: 0, runsWith })
-const state = (over: Partial<SandboxState> = {}): SandboxState => ({
-  clusterId: 'c', credentialsFile: '/d/credentials.json', protocol: 'raft', phase: 'running', faults: [], options: often, timing: SANDBOX_TIMING, operation: null, nodes: [node('n1', usual), node('n2', often)], ...over,
+const node = (nodeId: string, runsWith: ProtocolOptions | null): SandboxState['nodes'][number] => ({
+  nodeId,
+  member: 'voter',
+  state: 'running',
+  pid: 7,
+  address: '127.0.0.1',
+  port: 1,
+  directory: '/d',
+  restarts: 0,
+  runsWith,
 })
-const i18n = createI18n({ legacy: false, locale: 'en', missingWarn: false, fallbackWarn: false, messages: { en: { options: { outdated: 'older: {names}' } } } })
-const show = (over: Partial<SandboxState>, isLive = true) => mount(OptionsPanel, { props: { state: state(over), isLive, disabled: false }, global: { plugins: [i18n] } })
+const state = (over: Partial<SandboxState> = {}): SandboxState => ({
+  clusterId: 'c',
+  credentialsFile: '/d/credentials.json',
+  protocol: 'raft',
+  phase: 'running',
+  faults: [],
+  options: often,
+  timing: SANDBOX_TIMING,
+  operation: null,
+  nodes: [node('n1', usual), node('n2', often)],
+  ...over,
+})
+const i18n = createI18n({
+  legacy: false,
+  locale: 'en',
+  missingWarn: false,
+  fallbackWarn: false,
+  messages: { en: { options: { outdated: 'older: {names}' } } },
+})
+const show = (over: Partial<SandboxState>, isLive = true) =>
+  mount(OptionsPanel, { props: { state: state(over), isLive, disabled: false }, global: { plugins: [i18n] } })
 
 it('names the members that run with older values, whoever left them so, and offers to go on', async () => {
   const panel = show({})
   expect(panel.text()).toContain('older: n1')
   await panel.find('button').trigger('click')
   expect(panel.emitted('goOn')).toHaveLength(1)
-  expect(show({ nodes: [node('n1', often), node('n2', often)] }).find('button').exists()).toBe(false)
+  expect(
+    show({ nodes: [node('n1', often), node('n2', often)] })
+      .find('button')
+      .exists(),
+  ).toBe(false)
 })
 it('leaves that to the progress of a change while one is under way', () =>
-  expect(show({ operation: { kind: 'options', startedAtMs: 0, phase: 'cancelling', steps: [], failure: null } }).text()).not.toContain('older'))
+  expect(
+    show({ operation: { kind: 'options', startedAtMs: 0, phase: 'cancelling', steps: [], failure: null } }).text(),
+  ).not.toContain('older'))
 it('knows nothing of the past, and says so', () => {
   const panel = show({}, false)
   expect(panel.find('button').exists()).toBe(false)

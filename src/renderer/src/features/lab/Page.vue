@@ -45,10 +45,21 @@ const info = computed(() => clusters.byId(props.clusterId))
 const phase = computed(() => sandbox.state.value?.phase ?? null)
 const held = computed(() => !sandbox.canAct.value)
 const notRunning = computed(() => held.value || phase.value !== 'running')
-const links = computed(() => (derivation.value ? drawingLinks(derivation.value, sandbox.faults.value, t, locale.value) : []))
+const links = computed(() =>
+  derivation.value ? drawingLinks(derivation.value, sandbox.faults.value, t, locale.value) : [],
+)
 const nodes = useSteady(() => drawingNodes(derivation.value?.topology.nodes ?? [], sandbox.processes.value, t))
-const members = useSteady(() => (derivation.value?.topology.nodes ?? []).map(({ id, name, voter, reachability }) => ({ id, name, voter, answers: reachability === 'ok' })))
-const outdated = computed(() => sandbox.state.value?.nodes.flatMap(({ nodeId, isOutdated }) => (isOutdated ? [nodeId] : [])).join(', '))
+const members = useSteady(() =>
+  (derivation.value?.topology.nodes ?? []).map(({ id, name, voter, reachability }) => ({
+    id,
+    name,
+    voter,
+    answers: reachability === 'ok',
+  })),
+)
+const outdated = computed(() =>
+  sandbox.state.value?.nodes.flatMap(({ nodeId, isOutdated }) => (isOutdated ? [nodeId] : [])).join(', '),
+)
 const rows = computed(() => faultRows(incidents.of(props.clusterId), sandbox.faults.value, time.viewMs))
 
 const aim = ref<{ readonly from: string; readonly to: string } | null>(null)
@@ -62,60 +73,151 @@ function onSplit(groups: readonly (readonly string[])[]): void {
   void sandbox.addFault({ kind: 'partition', groups: groups.map((group) => [...group]) })
 }
 
-useCommands(computed(() => {
-  const group = info.value?.name ?? ''
-  if (held.value) return []
-  return [
-    ...(sandbox.faults.value.length > 0 ? [{ id: 'lab.heal', text: t('lab.faults.healAll'), group, run: () => void sandbox.healAll() }] : []),
-    ...(notRunning.value ? [] : [{ id: 'lab.load', text: t(load.isRunning.value ? 'lab.load.stopLoad' : 'lab.load.start'), group, run: () => void (load.isRunning.value ? load.stop() : load.start()) }]),
-    ...(sandbox.state.value?.nodes ?? []).flatMap((node) => actionsFor(node.state).map((action) => ({
-      id: `lab.${action}.${node.nodeId}`, text: `${t(`sandbox.actions.${action}`)} ${node.nodeId}`, group, danger: isHarsh(action), run: () => void sandbox.node(node.nodeId, action),
-    }))),
-  ]
-}))
+useCommands(
+  computed(() => {
+    const group = info.value?.name ?? ''
+    if (held.value) return []
+    return [
+      ...(sandbox.faults.value.length > 0
+        ? [{ id: 'lab.heal', text: t('lab.faults.healAll'), group, run: () => void sandbox.healAll() }]
+        : []),
+      ...(notRunning.value
+        ? []
+        : [
+            {
+              id: 'lab.load',
+              text: t(load.isRunning.value ? 'lab.load.stopLoad' : 'lab.load.start'),
+              group,
+              run: () => void (load.isRunning.value ? load.stop() : load.start()),
+            },
+          ]),
+      ...(sandbox.state.value?.nodes ?? []).flatMap((node) =>
+        actionsFor(node.state).map((action) => ({
+          id: `lab.${action}.${node.nodeId}`,
+          text: `${t(`sandbox.actions.${action}`)} ${node.nodeId}`,
+          group,
+          danger: isHarsh(action),
+          run: () => void sandbox.node(node.nodeId, action),
+        })),
+      ),
+    ]
+  }),
+)
 </script>
 
 <template>
-  <EmptyState v-if="info && !sandbox.isSandbox.value" :icon="FlaskConicalOff" :title="t('lab.notSandbox')" :text="t('lab.notSandboxHint')" />
+  <EmptyState
+    v-if="info && !sandbox.isSandbox.value"
+    :icon="FlaskConicalOff"
+    :title="t('lab.notSandbox')"
+    :text="t('lab.notSandboxHint')"
+  />
   <LoadingState v-else-if="sandbox.state.value === null && !sandbox.failure.value" class="pad" />
   <div v-else class="page">
-    <FailureNotice v-if="sandbox.failure.value" :words="tellFailure(sandbox.failure.value)" :title="t('lab.unavailable')" />
+    <FailureNotice
+      v-if="sandbox.failure.value"
+      :words="tellFailure(sandbox.failure.value)"
+      :title="t('lab.unavailable')"
+    />
     <div class="bar">
       <Segmented v-model="view" class="views" :label="t('cockpit.view')" :options="views" />
-      <Button v-if="time.isLive && phase === 'stopped' && view !== 'options'" variant="primary" :busy="sandbox.busy.value.has('life')" @press="sandbox.start">{{ t('lab.life.start') }}</Button>
+      <Button
+        v-if="time.isLive && phase === 'stopped' && view !== 'options'"
+        variant="primary"
+        :busy="sandbox.busy.value.has('life')"
+        @press="sandbox.start"
+        >{{ t('lab.life.start') }}</Button
+      >
       <ProbeBar v-if="time.isLive && view === 'probe'" :probe="probe" :disabled="notRunning" />
       <template v-else-if="time.isLive">
         <LoadButton :load="load" :disabled="notRunning" />
-        <Button :disabled="held || sandbox.faults.value.length === 0" :busy="sandbox.busy.value.has('healAll')" @press="sandbox.healAll"><template #icon><HeartPulse :size="13" aria-hidden="true" /></template>{{ t('lab.faults.healAll') }}</Button>
+        <Button
+          :disabled="held || sandbox.faults.value.length === 0"
+          :busy="sandbox.busy.value.has('healAll')"
+          @press="sandbox.healAll"
+          ><template #icon><HeartPulse :size="13" aria-hidden="true" /></template>{{ t('lab.faults.healAll') }}</Button
+        >
       </template>
     </div>
     <Notice v-if="outdated && time.isLive && !isUnderWay(sandbox.state.value?.operation ?? null)">
       {{ t('lab.life.outdated', { names: outdated }) }}
-      <template #actions><Button size="s" :disabled="notRunning" :busy="sandbox.busy.value.has('upgrade')" @press="sandbox.upgrade">{{ t('lab.life.upgrade') }}</Button></template>
+      <template #actions
+        ><Button size="s" :disabled="notRunning" :busy="sandbox.busy.value.has('upgrade')" @press="sandbox.upgrade">{{
+          t('lab.life.upgrade')
+        }}</Button></template
+      >
     </Notice>
-    <OperationProgress v-if="time.isLive && sandbox.state.value" :state="sandbox.state.value" :disabled="held" :busy="sandbox.busy.value.has('cancel')" @cancel="sandbox.cancel" />
+    <OperationProgress
+      v-if="time.isLive && sandbox.state.value"
+      :state="sandbox.state.value"
+      :disabled="held"
+      :busy="sandbox.busy.value.has('cancel')"
+      @cancel="sandbox.cancel"
+    />
     <ProbeTab v-if="view === 'probe'" :probe="probe" @moment="view = 'cockpit'" />
     <div v-else-if="view !== 'options'" class="cockpit">
       <section class="bench" :aria-label="t('lab.drawing')">
-        <LabDrawing v-if="nodes.length" :sandbox="sandbox" :nodes="nodes" :links="links" :aim="view === 'links' ? aim : null" :disabled="notRunning" @aim="onAim" @split="onSplit" />
+        <LabDrawing
+          v-if="nodes.length"
+          :sandbox="sandbox"
+          :nodes="nodes"
+          :links="links"
+          :aim="view === 'links' ? aim : null"
+          :disabled="notRunning"
+          @aim="onAim"
+          @split="onSplit"
+        />
         <EmptyState v-else :title="t('page.nothingHeard')" :text="t('page.nothingHeardHint')" />
         <div v-if="view === 'links' && time.isLive" class="below forms">
           <section :aria-label="t('lab.link.heading')">
             <h2>{{ t('lab.link.heading') }}</h2>
-            <LinkForm :members="members" :aim="aim" :disabled="notRunning" :busy="sandbox.busy.value.has('addFault')" @apply="sandbox.addFault(linkFaultOf($event))" />
+            <LinkForm
+              :members="members"
+              :aim="aim"
+              :disabled="notRunning"
+              :busy="sandbox.busy.value.has('addFault')"
+              @apply="sandbox.addFault(linkFaultOf($event))"
+            />
           </section>
           <section :aria-label="t('lab.partition.heading')">
             <h2>{{ t('lab.partition.heading') }}</h2>
-            <PartitionEditor :members="members" :needed="derivation?.store?.write ?? (derivation?.configuration?.group ?? derivation)?.margin.needed ?? members.length" :holders="derivation?.configuration?.members" :proposal="proposal" :disabled="notRunning" :busy="sandbox.busy.value.has('addFault')" @apply="sandbox.addFault" />
+            <PartitionEditor
+              :members="members"
+              :needed="
+                derivation?.store?.write ??
+                (derivation?.configuration?.group ?? derivation)?.margin.needed ??
+                members.length
+              "
+              :holders="derivation?.configuration?.members"
+              :proposal="proposal"
+              :disabled="notRunning"
+              :busy="sandbox.busy.value.has('addFault')"
+              @apply="sandbox.addFault"
+            />
           </section>
         </div>
         <div v-else class="below">
           <p v-if="derivation?.shards" class="faint roles">{{ t('shards.roles') }}</p>
           <MemberStrip :sandbox="sandbox" :nodes="nodes" />
-          <LiarList v-if="sandbox.mayLie.value && time.isLive" :members="members" :faults="sandbox.faults.value" :busy="sandbox.busy.value" :proven="sandbox.state.value?.proven ?? []" :disabled="notRunning" @lie="sandbox.lie" @trust="sandbox.trust" />
+          <LiarList
+            v-if="sandbox.mayLie.value && time.isLive"
+            :members="members"
+            :faults="sandbox.faults.value"
+            :busy="sandbox.busy.value"
+            :proven="sandbox.state.value?.proven ?? []"
+            :disabled="notRunning"
+            @lie="sandbox.lie"
+            @trust="sandbox.trust"
+          />
         </div>
       </section>
-      <LoadMeters :cluster-id="clusterId" :load="load" :rows="rows" :lies="sandbox.mayLie.value" :disabled="notRunning" />
+      <LoadMeters
+        :cluster-id="clusterId"
+        :load="load"
+        :rows="rows"
+        :lies="sandbox.mayLie.value"
+        :disabled="notRunning"
+      />
       <FaultList :rows="rows" :sandbox="sandbox" :has-load="load.isRunning.value" />
     </div>
     <OptionsTab :cluster-id="clusterId" :sandbox="sandbox" :nodes="nodes" :is-shown="view === 'options'" />
@@ -123,15 +225,64 @@ useCommands(computed(() => {
 </template>
 
 <style scoped>
-.page { display: flex; flex-direction: column; gap: var(--space-3); height: 100%; padding: var(--space-3) var(--space-4); }
-.pad { padding: var(--space-4); }
-.bar { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2); }
-.views { margin-right: auto; }
-.cockpit { display: grid; grid-template: minmax(296px, 5fr) minmax(0, 3fr) / minmax(0, 7fr) minmax(0, 5fr); gap: var(--space-3); flex: 1; min-height: 410px; }
-.bench { display: flex; flex-direction: column; grid-row: span 2; border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); overflow: clip; }
-.below { overflow: hidden auto; }
-.forms { display: grid; grid-template-columns: repeat(auto-fit, minmax(240px, 1fr)); gap: var(--space-4); padding: var(--space-3); border-top: 1px solid var(--line); }
-h2 { margin-bottom: var(--space-2); }
-@media (max-width: 700px) { .cockpit { grid-template: 560px 340px 260px / minmax(0, 1fr); flex: none; } .bench { grid-row: auto; } }
-.roles { padding: var(--space-1) var(--space-3); }
+.page {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+  height: 100%;
+  padding: var(--space-3) var(--space-4);
+}
+.pad {
+  padding: var(--space-4);
+}
+.bar {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2);
+}
+.views {
+  margin-right: auto;
+}
+.cockpit {
+  display: grid;
+  grid-template: minmax(296px, 5fr) minmax(0, 3fr) / minmax(0, 7fr) minmax(0, 5fr);
+  gap: var(--space-3);
+  flex: 1;
+  min-height: 410px;
+}
+.bench {
+  display: flex;
+  flex-direction: column;
+  grid-row: span 2;
+  border: 1px solid var(--line);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+  overflow: clip;
+}
+.below {
+  overflow: hidden auto;
+}
+.forms {
+  display: grid;
+  grid-template-columns: repeat(auto-fit, minmax(240px, 1fr));
+  gap: var(--space-4);
+  padding: var(--space-3);
+  border-top: 1px solid var(--line);
+}
+h2 {
+  margin-bottom: var(--space-2);
+}
+@media (max-width: 700px) {
+  .cockpit {
+    grid-template: 560px 340px 260px / minmax(0, 1fr);
+    flex: none;
+  }
+  .bench {
+    grid-row: auto;
+  }
+}
+.roles {
+  padding: var(--space-1) var(--space-3);
+}
 </style>

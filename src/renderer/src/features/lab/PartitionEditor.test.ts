@@ -5,8 +5,14 @@ import PartitionEditor from './PartitionEditor.vue'
 
 const i18n = createI18n({ legacy: false, locale: 'en', missingWarn: false, fallbackWarn: false, messages: { en: {} } })
 const members = ['n1', 'n2', 'n3'].map((id) => ({ id, name: id, voter: true, answers: true }))
-const edit = (over: object = {}) => mount(PartitionEditor, { props: { members, needed: 2, proposal: null, disabled: false, busy: false, ...over }, global: { plugins: [i18n] }, attachTo: document.body })
-const groupOf = (editor: ReturnType<typeof edit>, id: string): number => editor.findAll('.group').findIndex((group) => group.find(`[data-member="${id}"]`).exists())
+const edit = (over: object = {}) =>
+  mount(PartitionEditor, {
+    props: { members, needed: 2, proposal: null, disabled: false, busy: false, ...over },
+    global: { plugins: [i18n] },
+    attachTo: document.body,
+  })
+const groupOf = (editor: ReturnType<typeof edit>, id: string): number =>
+  editor.findAll('.group').findIndex((group) => group.find(`[data-member="${id}"]`).exists())
 
 it('is made with the keyboard alone', async () => {
   const editor = edit()
@@ -16,7 +22,8 @@ it('is made with the keyboard alone', async () => {
   await editor.find('.foot button').trigger('click')
   expect(editor.emitted('apply')).toEqual([[{ kind: 'partition', groups: [['n1', 'n2'], ['n3']] }]])
 })
-it('cannot be asked for while everyone is in one group', () => expect(edit().find('.foot button').attributes('disabled')).toBeDefined())
+it('cannot be asked for while everyone is in one group', () =>
+  expect(edit().find('.foot button').attributes('disabled')).toBeDefined())
 it('counts no vote of a member that is down', async () => {
   const editor = edit({ members: members.map((member) => ({ ...member, answers: member.id !== 'n2' })) })
   await editor.find('[data-member="n3"]').trigger('keydown', { key: '2' })

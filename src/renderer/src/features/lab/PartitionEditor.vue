@@ -3,29 +3,69 @@
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { Button } from '../../ui'
-import { assignmentOf, decidingGroup, groupsOf, GROUPS_MAX, moved, partitionOf, wholeAssignment, type Assignment } from './model'
+import {
+  assignmentOf,
+  decidingGroup,
+  groupsOf,
+  GROUPS_MAX,
+  moved,
+  partitionOf,
+  wholeAssignment,
+  type Assignment,
+} from './model'
 import type { PartitionFault } from '../../../../contract/sandbox'
 
-const props = defineProps<{ members: readonly { readonly id: string; readonly name: string; readonly voter: boolean; readonly answers: boolean }[]; needed: number; holders?: readonly string[] | undefined; proposal: readonly (readonly string[])[] | null; disabled: boolean; busy: boolean }>()
+const props = defineProps<{
+  members: readonly { readonly id: string; readonly name: string; readonly voter: boolean; readonly answers: boolean }[]
+  needed: number
+  holders?: readonly string[] | undefined
+  proposal: readonly (readonly string[])[] | null
+  disabled: boolean
+  busy: boolean
+}>()
 const emit = defineEmits<{ apply: [fault: PartitionFault] }>()
 const { t } = useI18n()
 const root = useTemplateRef<HTMLElement>('root')
 const assignment = ref<Assignment>(wholeAssignment(props.members.map((member) => member.id)))
-watch(() => props.members.map((member) => member.id).join(), () => (assignment.value = wholeAssignment(props.members.map((member) => member.id))))
-watch(() => props.proposal, (proposal) => { if (proposal) assignment.value = assignmentOf(proposal) })
+watch(
+  () => props.members.map((member) => member.id).join(),
+  () => (assignment.value = wholeAssignment(props.members.map((member) => member.id))),
+)
+watch(
+  () => props.proposal,
+  (proposal) => {
+    if (proposal) assignment.value = assignmentOf(proposal)
+  },
+)
 
 /** One that is down gives its group no vote. */
-const votes = (list: readonly { readonly id: string; readonly voter: boolean; readonly answers: boolean }[]): readonly string[] => list.filter((member) => member.voter && member.answers).map((member) => member.id)
-const columns = computed(() => Math.min(GROUPS_MAX, props.members.length, Math.max(1, ...assignment.value.values()) + 1))
-const lists = computed(() => Array.from({ length: Math.max(2, columns.value) }, (_, group) => props.members.filter((member) => assignment.value.get(member.id) === group)))
+const votes = (
+  list: readonly { readonly id: string; readonly voter: boolean; readonly answers: boolean }[],
+): readonly string[] => list.filter((member) => member.voter && member.answers).map((member) => member.id)
+const columns = computed(() =>
+  Math.min(GROUPS_MAX, props.members.length, Math.max(1, ...assignment.value.values()) + 1),
+)
+const lists = computed(() =>
+  Array.from({ length: Math.max(2, columns.value) }, (_, group) =>
+    props.members.filter((member) => assignment.value.get(member.id) === group),
+  ),
+)
 const fault = computed(() => partitionOf(assignment.value))
 const verdict = computed(() => {
   if (!fault.value) return t('lab.partition.whole')
-  // Where `holders` must all hold each write, a group goes on with all of them, or with one and the votes to leave the others out.
+  // Where `holders` must all hold each write, a group goes on with all of them, or with one and the votes to leave the
+  // others out.
   const { holders = [], needed } = props
-  const groups = lists.value.map(votes).map((ids) => (holders.length === 0 || holders.some((id) => ids.includes(id)) ? ids : []))
+  const groups = lists.value
+    .map(votes)
+    .map((ids) => (holders.length === 0 || holders.some((id) => ids.includes(id)) ? ids : []))
   if (groups.filter(({ length }) => length >= needed).length > 1) return t('lab.partition.several')
-  const deciding = decidingGroup(groups, needed) ?? decidingGroup(groups.map((ids) => ids.filter((id) => holders.includes(id))), Math.max(1, holders.length))
+  const deciding =
+    decidingGroup(groups, needed) ??
+    decidingGroup(
+      groups.map((ids) => ids.filter((id) => holders.includes(id))),
+      Math.max(1, holders.length),
+    )
   return deciding === null ? t('lab.partition.nobody') : t('lab.partition.deciding', { group: deciding + 1 })
 })
 const over = ref<number | null>(null)
@@ -41,7 +81,14 @@ function onDrop(event: DragEvent, group: number): void {
 async function onKey(event: KeyboardEvent, id: string): Promise<void> {
   const now = assignment.value.get(id) ?? 0
   const digit = Number(event.key)
-  const next = event.key === 'ArrowRight' ? now + 1 : event.key === 'ArrowLeft' ? now - 1 : digit >= 1 && digit <= GROUPS_MAX ? digit - 1 : null
+  const next =
+    event.key === 'ArrowRight'
+      ? now + 1
+      : event.key === 'ArrowLeft'
+        ? now - 1
+        : digit >= 1 && digit <= GROUPS_MAX
+          ? digit - 1
+          : null
   if (next === null || props.disabled) return
   event.preventDefault()
   event.stopPropagation()
@@ -56,34 +103,103 @@ async function onKey(event: KeyboardEvent, id: string): Promise<void> {
     <p class="faint">{{ t('lab.partition.hint') }}</p>
     <div class="groups">
       <div
-        v-for="(list, group) of lists" :key="group" class="group" :class="{ over: over === group }" role="group" :aria-label="t('lab.partition.group', { group: group + 1 })"
-        @dragover.prevent="over = group" @dragleave="over = null" @drop.prevent="onDrop($event, group)"
+        v-for="(list, group) of lists"
+        :key="group"
+        class="group"
+        :class="{ over: over === group }"
+        role="group"
+        :aria-label="t('lab.partition.group', { group: group + 1 })"
+        @dragover.prevent="over = group"
+        @dragleave="over = null"
+        @drop.prevent="onDrop($event, group)"
       >
         <h3>{{ t('lab.partition.group', { group: group + 1 }) }}</h3>
         <button
-          v-for="member of list" :key="member.id" type="button" class="member" :data-member="member.id" :draggable="!disabled" :disabled="disabled"
-          :aria-label="t('lab.partition.member', { name: member.name, group: group + 1 })" @dragstart="onDrag($event, member.id)" @keydown="onKey($event, member.id)"
+          v-for="member of list"
+          :key="member.id"
+          type="button"
+          class="member"
+          :data-member="member.id"
+          :draggable="!disabled"
+          :disabled="disabled"
+          :aria-label="t('lab.partition.member', { name: member.name, group: group + 1 })"
+          @dragstart="onDrag($event, member.id)"
+          @keydown="onKey($event, member.id)"
         >
-{{ member.name }}
-</button>
+          {{ member.name }}
+        </button>
       </div>
     </div>
     <p class="verdict" role="status">{{ verdict }}</p>
     <div class="foot">
-      <Button size="s" variant="danger" :disabled="disabled || !fault" :busy="busy" @press="fault && emit('apply', fault)">{{ t('lab.partition.apply') }}</Button>
-      <Button size="s" variant="quiet" :disabled="groupsOf(assignment).length < 2" @press="assignment = wholeAssignment(members.map((member) => member.id))">{{ t('lab.partition.reset') }}</Button>
+      <Button
+        size="s"
+        variant="danger"
+        :disabled="disabled || !fault"
+        :busy="busy"
+        @press="fault && emit('apply', fault)"
+        >{{ t('lab.partition.apply') }}</Button
+      >
+      <Button
+        size="s"
+        variant="quiet"
+        :disabled="groupsOf(assignment).length < 2"
+        @press="assignment = wholeAssignment(members.map((member) => member.id))"
+        >{{ t('lab.partition.reset') }}</Button
+      >
     </div>
   </div>
 </template>
 
 <style scoped>
-.editor { display: flex; flex-direction: column; gap: var(--space-2); }
-.groups { display: flex; gap: var(--space-2); overflow-x: auto; }
-.group { display: flex; flex-wrap: wrap; align-content: start; gap: var(--space-1); flex: 1; min-width: 88px; min-height: 84px; padding: var(--space-1) 6px; border: 1px dashed var(--line-strong); border-radius: var(--radius-m); }
-.group.over { background: var(--surface-selected); border-color: var(--accent); }
-h3 { width: 100%; font-size: var(--text-s); font-weight: var(--weight-medium); color: var(--text-3); }
-.member { height: var(--control-s); background: var(--surface-2); border: 1px solid var(--line-control); border-radius: var(--radius-s); cursor: grab; }
-.member:hover { background: var(--surface-hover); }
-.verdict { font-size: var(--text-s); color: var(--text-2); }
-.foot { display: flex; gap: var(--space-2); }
+.editor {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-2);
+}
+.groups {
+  display: flex;
+  gap: var(--space-2);
+  overflow-x: auto;
+}
+.group {
+  display: flex;
+  flex-wrap: wrap;
+  align-content: start;
+  gap: var(--space-1);
+  flex: 1;
+  min-width: 88px;
+  min-height: 84px;
+  padding: var(--space-1) 6px;
+  border: 1px dashed var(--line-strong);
+  border-radius: var(--radius-m);
+}
+.group.over {
+  background: var(--surface-selected);
+  border-color: var(--accent);
+}
+h3 {
+  width: 100%;
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+  color: var(--text-3);
+}
+.member {
+  height: var(--control-s);
+  background: var(--surface-2);
+  border: 1px solid var(--line-control);
+  border-radius: var(--radius-s);
+  cursor: grab;
+}
+.member:hover {
+  background: var(--surface-hover);
+}
+.verdict {
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
+.foot {
+  display: flex;
+  gap: var(--space-2);
+}
 </style>

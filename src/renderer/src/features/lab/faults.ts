@@ -15,15 +15,30 @@ export interface FaultRow {
 }
 
 /** Takes incidents and returns rows newest first. `viewMs` is the past moment shown, or null. */
-export function faultRows(incidents: readonly Incident[], faults: readonly FaultInForce[], viewMs: number | null): readonly FaultRow[] {
+export function faultRows(
+  incidents: readonly Incident[],
+  faults: readonly FaultInForce[],
+  viewMs: number | null,
+): readonly FaultRow[] {
   const made = incidents.filter(({ faultIds, sinceMs }) => faultIds.length > 0 && sinceMs <= (viewMs ?? Infinity))
   // A member that is killed again has the same fault id again.
-  const incidentOf = ({ id, sinceMs }: FaultInForce): Incident | undefined => made.find(({ faultIds, untilMs }) => faultIds.includes(id) && (untilMs ?? Infinity) > sinceMs)
+  const incidentOf = ({ id, sinceMs }: FaultInForce): Incident | undefined =>
+    made.find(({ faultIds, untilMs }) => faultIds.includes(id) && (untilMs ?? Infinity) > sinceMs)
   const owners = faults.map(incidentOf)
   return [
-    ...made.map((incident, at) => ({ id: incident.id, sinceMs: incident.sinceMs, number: made.length - at, incident, inForce: faults.filter((_, i) => owners[i] === incident) })),
-    ...faults.filter((_, i) => !owners[i]).map((fault) => ({ id: fault.id, sinceMs: fault.sinceMs, number: null, incident: null, inForce: [fault] })),
-  ].sort((one, other) => other.sinceMs - one.sinceMs).filter((row, at) => at < ROWS_MAX || row.inForce.length > 0)
+    ...made.map((incident, at) => ({
+      id: incident.id,
+      sinceMs: incident.sinceMs,
+      number: made.length - at,
+      incident,
+      inForce: faults.filter((_, i) => owners[i] === incident),
+    })),
+    ...faults
+      .filter((_, i) => !owners[i])
+      .map((fault) => ({ id: fault.id, sinceMs: fault.sinceMs, number: null, incident: null, inForce: [fault] })),
+  ]
+    .sort((one, other) => other.sinceMs - one.sinceMs)
+    .filter((row, at) => at < ROWS_MAX || row.inForce.length > 0)
 }
 
 export interface CostWords {
@@ -33,10 +48,18 @@ export interface CostWords {
 }
 
 /** What nobody counted is left out. */
-export function costLine({ leaderlessMs, leaderlessSinceMs, requests, hasNoElections }: IncidentCost, nowMs: number, { say, span, number }: CostWords): string {
+export function costLine(
+  { leaderlessMs, leaderlessSinceMs, requests, hasNoElections }: IncidentCost,
+  nowMs: number,
+  { say, span, number }: CostWords,
+): string {
   const keyOf = (key: string): string => (hasNoElections ? `unelected.${key}` : key)
-  if (leaderlessSinceMs !== null) return say(keyOf('counting'), { span: span(leaderlessMs + Math.max(0, nowMs - leaderlessSinceMs)) })
+  if (leaderlessSinceMs !== null)
+    return say(keyOf('counting'), { span: span(leaderlessMs + Math.max(0, nowMs - leaderlessSinceMs)) })
   if (requests === null) return say(keyOf(leaderlessMs > 0 ? 'leaderless' : 'led'), { span: span(leaderlessMs) })
   const waited = say('waited', { count: number(requests.waited) }, requests.waited)
-  return say(keyOf(leaderlessMs > 0 ? 'both' : 'ledBoth'), { span: span(leaderlessMs), requests: requests.failed > 0 ? say('failed', { waited, count: number(requests.failed) }) : waited })
+  return say(keyOf(leaderlessMs > 0 ? 'both' : 'ledBoth'), {
+    span: span(leaderlessMs),
+    requests: requests.failed > 0 ? say('failed', { waited, count: number(requests.failed) }) : waited,
+  })
 }

@@ -21,9 +21,21 @@ export type LoadMetric = keyof typeof READINGS
 export const LOAD_METRICS = Object.keys(READINGS) as readonly LoadMetric[]
 
 /** The minute up to `toMs`: the samples of the latest load, and before them what the history has. */
-export function minuteOf(metric: LoadMetric, samples: readonly LoadSample[], recorded: readonly SeriesPoints[], toMs: number): readonly ChartPoint[] {
-  const earlier = recorded.filter(({ key }) => key.metric === metric).flatMap((series) => peaksOf(series)).filter(({ x }) => x < (samples[0]?.atMs ?? Infinity))
-  const latest = pointsWithGaps(samples.map(({ atMs }) => atMs), samples.map((sample) => READINGS[metric](sample) ?? Number.NaN), SAMPLE_WITHIN_MS)
+export function minuteOf(
+  metric: LoadMetric,
+  samples: readonly LoadSample[],
+  recorded: readonly SeriesPoints[],
+  toMs: number,
+): readonly ChartPoint[] {
+  const earlier = recorded
+    .filter(({ key }) => key.metric === metric)
+    .flatMap((series) => peaksOf(series))
+    .filter(({ x }) => x < (samples[0]?.atMs ?? Infinity))
+  const latest = pointsWithGaps(
+    samples.map(({ atMs }) => atMs),
+    samples.map((sample) => READINGS[metric](sample) ?? Number.NaN),
+    SAMPLE_WITHIN_MS,
+  )
   // A chart stands still while it is read, and then needs older points.
   return [...earlier, ...latest].filter(({ x }) => x >= toMs - 2 * METER_SPAN_MS && x <= toMs)
 }

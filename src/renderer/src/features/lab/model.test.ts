@@ -1,24 +1,65 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { LOAD_DEFAULTS } from '../../../../contract/load'
-import { assignmentOf, decidingGroup, doesSomething, faultTexts, groupsOf, linkFaultOf, loadDraftOf, loadSettingsOf, moved, NO_FAULT, partitionOf, wholeAssignment } from './model'
+import {
+  assignmentOf,
+  decidingGroup,
+  doesSomething,
+  faultTexts,
+  groupsOf,
+  linkFaultOf,
+  loadDraftOf,
+  loadSettingsOf,
+  moved,
+  NO_FAULT,
+  partitionOf,
+  wholeAssignment,
+} from './model'
 
 const ids = ['n1', 'n2', 'n3', 'n4', 'n5']
 
 describe('partition', () => {
   it('is none while everyone is on one side', () => expect(partitionOf(wholeAssignment(ids))).toBeNull())
   it('keeps every member in exactly one group, however they are moved', () => {
-    fc.assert(fc.property(fc.array(fc.tuple(fc.constantFrom(...ids), fc.integer({ min: -2, max: 9 }))), (moves) => {
-      const groups = groupsOf(moves.reduce((assignment, [id, group]) => moved(assignment, id, group), wholeAssignment(ids)))
-      expect(groups.flat().sort()).toEqual(ids)
-      expect(partitionOf(assignmentOf(groups))?.groups ?? groups).toEqual(groups)
-      expect(groups.length).toBeLessThanOrEqual(7)
-    }))
+    fc.assert(
+      fc.property(fc.array(fc.tuple(fc.constantFrom(...ids), fc.integer({ min: -2, max: 9 }))), (moves) => {
+        const groups = groupsOf(
+          moves.reduce((assignment, [id, group]) => moved(assignment, id, group), wholeAssignment(ids)),
+        )
+        expect(groups.flat().sort()).toEqual(ids)
+        expect(partitionOf(assignmentOf(groups))?.groups ?? groups).toEqual(groups)
+        expect(groups.length).toBeLessThanOrEqual(7)
+      }),
+    )
   })
   it('names the side that can still decide, if there is one', () => {
-    expect(decidingGroup([['n1', 'n2'], ['n3', 'n4', 'n5']], 3)).toBe(1)
-    expect(decidingGroup([['n1', 'n2'], ['n3', 'n4']], 3)).toBeNull()
-    expect(decidingGroup([['n1', 'n2', 'n3', 'n4'], ['n5', 'n6', 'n7']], 5)).toBeNull()
+    expect(
+      decidingGroup(
+        [
+          ['n1', 'n2'],
+          ['n3', 'n4', 'n5'],
+        ],
+        3,
+      ),
+    ).toBe(1)
+    expect(
+      decidingGroup(
+        [
+          ['n1', 'n2'],
+          ['n3', 'n4'],
+        ],
+        3,
+      ),
+    ).toBeNull()
+    expect(
+      decidingGroup(
+        [
+          ['n1', 'n2', 'n3', 'n4'],
+          ['n5', 'n6', 'n7'],
+        ],
+        5,
+      ),
+    ).toBeNull()
   })
 })
 
@@ -30,13 +71,18 @@ describe('link faults', () => {
     expect(doesSomething({ ...draft, to: 'n1', cut: true })).toBe(false)
   })
   it('are what the contract takes', () => {
-    expect(linkFaultOf({ ...draft, lossPercent: 12.5, kilobytesPerSecond: 0.2 })).toMatchObject({ loss: 0.125, bytesPerSecondMax: 1000 })
+    expect(linkFaultOf({ ...draft, lossPercent: 12.5, kilobytesPerSecond: 0.2 })).toMatchObject({
+      loss: 0.125,
+      bytesPerSecondMax: 1000,
+    })
     expect(linkFaultOf({ ...draft, cut: true, latencyMs: 50 })).toMatchObject({ cut: true, latencyMs: 0 })
   })
   it('say in words what they do', () => {
     const fault = linkFaultOf({ ...draft, bothWays: false, latencyMs: 80, jitterMs: 10, lossPercent: 5 })
     expect(faultTexts({ id: 'f', sinceMs: 0, fault })).toEqual([
-      { key: 'linkOne', parameters: { from: 'n1', to: 'n2' } }, { key: 'latencyJitter', parameters: { ms: 80, jitter: 10 } }, { key: 'loss', parameters: { percent: 5 } },
+      { key: 'linkOne', parameters: { from: 'n1', to: 'n2' } },
+      { key: 'latencyJitter', parameters: { ms: 80, jitter: 10 } },
+      { key: 'loss', parameters: { percent: 5 } },
     ])
   })
 })

@@ -16,20 +16,45 @@ export interface LinkDraft {
   readonly kilobytesPerSecond: number | null
 }
 
-export const NO_FAULT: Omit<LinkDraft, 'from' | 'to'> = { bothWays: true, cut: false, latencyMs: 0, jitterMs: 0, lossPercent: 0, duplicationPercent: 0, kilobytesPerSecond: null }
+export const NO_FAULT: Omit<LinkDraft, 'from' | 'to'> = {
+  bothWays: true,
+  cut: false,
+  latencyMs: 0,
+  jitterMs: 0,
+  lossPercent: 0,
+  duplicationPercent: 0,
+  kilobytesPerSecond: null,
+}
 
 export function linkFaultOf(draft: LinkDraft): LinkFault {
   return {
-    kind: 'link', from: draft.from, to: draft.to, bothWays: draft.bothWays, cut: draft.cut, latencyMs: draft.cut ? 0 : draft.latencyMs,
-    jitterMs: draft.cut ? 0 : draft.jitterMs, loss: draft.cut ? 0 : draft.lossPercent / 100,
-    bytesPerSecondMax: draft.cut || draft.kilobytesPerSecond === null ? null : Math.max(1_000, Math.round(draft.kilobytesPerSecond * 1_000)),
+    kind: 'link',
+    from: draft.from,
+    to: draft.to,
+    bothWays: draft.bothWays,
+    cut: draft.cut,
+    latencyMs: draft.cut ? 0 : draft.latencyMs,
+    jitterMs: draft.cut ? 0 : draft.jitterMs,
+    loss: draft.cut ? 0 : draft.lossPercent / 100,
+    bytesPerSecondMax:
+      draft.cut || draft.kilobytesPerSecond === null
+        ? null
+        : Math.max(1_000, Math.round(draft.kilobytesPerSecond * 1_000)),
     ...(!draft.cut && draft.duplicationPercent > 0 && { duplication: draft.duplicationPercent / 100 }),
   }
 }
 
 /** A fault that would change nothing is not worth asking for. */
 export function doesSomething(draft: LinkDraft): boolean {
-  return draft.from !== draft.to && (draft.cut || draft.latencyMs > 0 || draft.jitterMs > 0 || draft.lossPercent > 0 || draft.duplicationPercent > 0 || draft.kilobytesPerSecond !== null)
+  return (
+    draft.from !== draft.to &&
+    (draft.cut ||
+      draft.latencyMs > 0 ||
+      draft.jitterMs > 0 ||
+      draft.lossPercent > 0 ||
+      draft.duplicationPercent > 0 ||
+      draft.kilobytesPerSecond !== null)
+  )
 }
 
 export const GROUPS_MAX = 7
@@ -74,16 +99,23 @@ export interface FaultText {
 
 /** A fault in words: message keys with parameters, one per thing it does. */
 export function faultTexts({ fault }: FaultInForce): readonly FaultText[] {
-  if (fault.kind === 'partition') return [{ key: 'partition', parameters: { groups: fault.groups.map((group) => group.join(' ')).join('  ┆  ') } }]
+  if (fault.kind === 'partition')
+    return [{ key: 'partition', parameters: { groups: fault.groups.map((group) => group.join(' ')).join('  ┆  ') } }]
   if (fault.kind === 'lying') return [{ key: `lying.${fault.lie}`, parameters: { node: fault.nodeId } }]
   if (fault.kind !== 'link') return [{ key: fault.kind, parameters: { node: fault.nodeId } }]
   const ends = { from: fault.from, to: fault.to }
   const texts: FaultText[] = [{ key: fault.bothWays ? 'linkBoth' : 'linkOne', parameters: ends }]
   if (fault.cut) return [...texts, { key: 'cut', parameters: {} }]
-  if (fault.latencyMs > 0 || fault.jitterMs > 0) texts.push({ key: fault.jitterMs > 0 ? 'latencyJitter' : 'latency', parameters: { ms: fault.latencyMs, jitter: fault.jitterMs } })
+  if (fault.latencyMs > 0 || fault.jitterMs > 0)
+    texts.push({
+      key: fault.jitterMs > 0 ? 'latencyJitter' : 'latency',
+      parameters: { ms: fault.latencyMs, jitter: fault.jitterMs },
+    })
   if (fault.loss > 0) texts.push({ key: 'loss', parameters: { percent: Math.round(fault.loss * 1000) / 10 } })
-  if (fault.duplication) texts.push({ key: 'duplication', parameters: { percent: Math.round(fault.duplication * 1000) / 10 } })
-  if (fault.bytesPerSecondMax !== null) texts.push({ key: 'bandwidth', parameters: { kilobytes: Math.round(fault.bytesPerSecondMax / 1000) } })
+  if (fault.duplication)
+    texts.push({ key: 'duplication', parameters: { percent: Math.round(fault.duplication * 1000) / 10 } })
+  if (fault.bytesPerSecondMax !== null)
+    texts.push({ key: 'bandwidth', parameters: { kilobytes: Math.round(fault.bytesPerSecondMax / 1000) } })
   return texts
 }
 
@@ -96,9 +128,20 @@ export interface LoadDraft {
 }
 
 export function loadDraftOf(settings: LoadSettings): LoadDraft {
-  return { unlimited: settings.ratePerSecond === null, ratePerSecond: settings.ratePerSecond ?? 200, valueBytes: settings.valueBytes, readPercent: Math.round(settings.readShare * 100), clients: settings.clients }
+  return {
+    unlimited: settings.ratePerSecond === null,
+    ratePerSecond: settings.ratePerSecond ?? 200,
+    valueBytes: settings.valueBytes,
+    readPercent: Math.round(settings.readShare * 100),
+    clients: settings.clients,
+  }
 }
 
 export function loadSettingsOf(draft: LoadDraft): LoadSettings {
-  return { ratePerSecond: draft.unlimited ? null : draft.ratePerSecond, valueBytes: draft.valueBytes, readShare: draft.readPercent / 100, clients: draft.clients }
+  return {
+    ratePerSecond: draft.unlimited ? null : draft.ratePerSecond,
+    valueBytes: draft.valueBytes,
+    readShare: draft.readPercent / 100,
+    clients: draft.clients,
+  }
 }

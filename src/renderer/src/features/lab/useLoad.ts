@@ -15,7 +15,10 @@ export function useLoad(clusterId: string) {
   const busy = shallowRef(false)
   useStream('load.watch', { clusterId }, (next) => (state.value = next))
 
-  async function act(title: string, call: () => ReturnType<typeof client.call<'load.start' | 'load.adjust' | 'load.stop'>>): Promise<void> {
+  async function act(
+    title: string,
+    call: () => ReturnType<typeof client.call<'load.start' | 'load.adjust' | 'load.stop'>>,
+  ): Promise<void> {
     busy.value = true
     const result = await call()
     busy.value = false
@@ -23,10 +26,13 @@ export function useLoad(clusterId: string) {
     else toasts.fail(title, result.error, `${clusterId} load`)
   }
   return {
-    state, busy,
+    state,
+    busy,
     isRunning: computed(() => state.value?.running === true),
-    start: (settings = state.value?.settings ?? LOAD_DEFAULTS) => act(t('lab.load.failed.start'), () => client.call('load.start', { clusterId, settings })),
-    adjust: (settings: LoadSettings) => act(t('lab.load.failed.adjust'), () => client.call('load.adjust', { clusterId, settings })),
+    start: (settings = state.value?.settings ?? LOAD_DEFAULTS) =>
+      act(t('lab.load.failed.start'), () => client.call('load.start', { clusterId, settings })),
+    adjust: (settings: LoadSettings) =>
+      act(t('lab.load.failed.adjust'), () => client.call('load.adjust', { clusterId, settings })),
     stop: () => act(t('lab.load.failed.stop'), () => client.call('load.stop', { clusterId })),
   }
 }

@@ -20,31 +20,72 @@ const words = useIncidentWords()
 const incidents = useIncidents()
 const silences = useSilences()
 const heard = useHeard(props.cluster, () => props.axis)
-const stretches = computed(() => [
-  // The last stretch goes on until the next reading.
-  ...heard.value.map((each) => ({ ...each, toMs: each.toMs + (each === heard.value.at(-1) ? READ.everyMs : 0), reason: '' })),
-  ...silences.of(props.cluster.id).filter((each) => isMaintenance(each) || (each.rule === null && each.members.length === 0))
-    .map(({ fromMs, untilMs, reason }) => ({ kind: 'maintenance' as const, fromMs, toMs: untilMs, reason })),
-].filter((each) => overlaps(each, props.axis)))
+const stretches = computed(() =>
+  [
+    // The last stretch goes on until the next reading.
+    ...heard.value.map((each) => ({
+      ...each,
+      toMs: each.toMs + (each === heard.value.at(-1) ? READ.everyMs : 0),
+      reason: '',
+    })),
+    ...silences
+      .of(props.cluster.id)
+      .filter((each) => isMaintenance(each) || (each.rule === null && each.members.length === 0))
+      .map(({ fromMs, untilMs, reason }) => ({ kind: 'maintenance' as const, fromMs, toMs: untilMs, reason })),
+  ].filter((each) => overlaps(each, props.axis)),
+)
 const spanOf = ({ sinceMs, untilMs }: Incident): Span => ({ fromMs: sinceMs, toMs: untilMs ?? Infinity })
-const shown = computed(() => incidents.of(props.cluster.id).filter((each) => overlaps(spanOf(each), props.axis)).slice(0, STRIP_POINTS).toReversed())
+const shown = computed(() =>
+  incidents
+    .of(props.cluster.id)
+    .filter((each) => overlaps(spanOf(each), props.axis))
+    .slice(0, STRIP_POINTS)
+    .toReversed(),
+)
 const titleOf = ({ kind, fromMs, reason }: Stretch & { reason: string }): string | undefined =>
-  (kind === 'well' ? undefined : `${format.value.when(fromMs)} ${t(`overview.legend.${kind}`)}${reason && `: ${reason}`}`)
+  kind === 'well' ? undefined : `${format.value.when(fromMs)} ${t(`overview.legend.${kind}`)}${reason && `: ${reason}`}`
 </script>
 
 <template>
   <div class="strip">
-    <StripPiece v-for="(each, at) in stretches" :key="at" :kind="each.kind" :style="placeOn(axis, each)" :title="titleOf(each)" />
     <StripPiece
-      v-for="each in shown" :key="each.id" as="button" type="button" tabindex="-1" :kind="each.need" :style="placeOn(axis, spanOf(each))" :title="words.line(each)"
-      :aria-label="words.line(each)" @click.stop="$emit('open', visibleAtMs(each))"
+      v-for="(each, at) in stretches"
+      :key="at"
+      :kind="each.kind"
+      :style="placeOn(axis, each)"
+      :title="titleOf(each)"
+    />
+    <StripPiece
+      v-for="each in shown"
+      :key="each.id"
+      as="button"
+      type="button"
+      tabindex="-1"
+      :kind="each.need"
+      :style="placeOn(axis, spanOf(each))"
+      :title="words.line(each)"
+      :aria-label="words.line(each)"
+      @click.stop="$emit('open', visibleAtMs(each))"
     />
   </div>
 </template>
 
 <style scoped>
-.strip { position: relative; height: 16px; contain: size layout; }
-.strip > * { position: absolute; bottom: 3px; }
-button::after { content: ''; position: absolute; inset: -4px; }
-button[data-kind='needs-you'] { z-index: 1; }
+.strip {
+  position: relative;
+  height: 16px;
+  contain: size layout;
+}
+.strip > * {
+  position: absolute;
+  bottom: 3px;
+}
+button::after {
+  content: '';
+  position: absolute;
+  inset: -4px;
+}
+button[data-kind='needs-you'] {
+  z-index: 1;
+}
 </style>

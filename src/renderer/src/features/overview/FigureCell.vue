@@ -10,5 +10,8 @@ const why = computed(() => (isUnknown(props.value) ? t(`ui.unknownBecause.${prop
 </script>
 
 <template>
-  <td class="end"><span v-if="why" class="faint" role="img" :title="why" :aria-label="why">–</span><template v-else>{{ value }}</template></td>
+  <td class="end">
+    <span v-if="why" class="faint" role="img" :title="why" :aria-label="why">–</span
+    ><template v-else>{{ value }}</template>
+  </td>
 </template>

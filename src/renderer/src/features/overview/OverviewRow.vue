@@ -5,7 +5,15 @@ import { useI18n } from 'vue-i18n'
 import { BellOff } from 'lucide-vue-next'
 import { isUnknown, unknown, type Measured } from '../../../../core/observation'
 import { leaderOf } from '../../../../core/observe'
-import { useClusterMoment, useDerivation, useFormat, useIncidents, useRanking, useSentence, useSight } from '../../composables'
+import {
+  useClusterMoment,
+  useDerivation,
+  useFormat,
+  useIncidents,
+  useRanking,
+  useSentence,
+  useSight,
+} from '../../composables'
 import { useSteady } from '../../composables/moments/useSteady'
 import { sectionOf, type Ranked } from '../../composables/ranking/model'
 import NeedMark from '../../composables/ranking/NeedMark.vue'
@@ -33,30 +41,56 @@ const status = useSteady(() => {
 const title = computed(() => status.value && tell(status.value.sentence))
 const section = computed(() => t(`overview.needs.${sectionOf(props.ranked)}`))
 const figures = computed(() => figuresOf(moment.value, derivation.value))
-const typeset = (value: Measured<number>, decimals = 0) => (isUnknown(value) ? value : format.value.number(value, decimals))
+const typeset = (value: Measured<number>, decimals = 0) =>
+  isUnknown(value) ? value : format.value.number(value, decimals)
 const margin = computed(() => {
   if (derivation.value === null || derivation.value.margin.canLose === null) return unknown('unreachable')
   const { canLose, voters, needed, answering, agreeing } = derivation.value.margin
   const { configuration, store } = derivation.value
-  if (canLose >= 0) return t('overview.marginOf', { n: canLose, built: configuration?.canLoseAsBuilt ?? voters - needed })
+  if (canLose >= 0)
+    return t('overview.marginOf', { n: canLose, built: configuration?.canLoseAsBuilt ?? voters - needed })
   if (configuration ?? store) return t('overview.short', { n: needed - agreeing })
   if (leaderOf(derivation.value) !== null) return t('overview.waits')
   return answering < needed ? t('overview.short', { n: needed - answering }) : t('overview.noLeader')
 })
-const lagText = ({ lag, lagBytes }: ReturnType<typeof figuresOf>) => (isUnknown(lag) && !isUnknown(lagBytes) ? format.value.bytes(lagBytes) : typeset(lag))
-const cells = useSteady(() => ({ requests: typeset(figures.value.requests), commit: typeset(figures.value.commit, 1), lag: lagText(figures.value) }))
-const ofDay = computed(() => incidents.of(cluster.value.id).filter(({ sinceMs, untilMs }) => sinceMs <= props.axis.toMs && (untilMs ?? Infinity) > props.axis.toMs - 24 * HOUR_MS))
+const lagText = ({ lag, lagBytes }: ReturnType<typeof figuresOf>) =>
+  isUnknown(lag) && !isUnknown(lagBytes) ? format.value.bytes(lagBytes) : typeset(lag)
+const cells = useSteady(() => ({
+  requests: typeset(figures.value.requests),
+  commit: typeset(figures.value.commit, 1),
+  lag: lagText(figures.value),
+}))
+const ofDay = computed(() =>
+  incidents
+    .of(cluster.value.id)
+    .filter(
+      ({ sinceMs, untilMs }) => sinceMs <= props.axis.toMs && (untilMs ?? Infinity) > props.axis.toMs - 24 * HOUR_MS,
+    ),
+)
 const count = computed(() => ofDay.value.filter(({ isSilenced }) => !isSilenced).length)
 const silenced = computed(() => ofDay.value.length - count.value)
 </script>
 
 <template>
-  <tr class="row" :class="[size, status?.need, status?.state, { old: reading !== 'ready' }]" :aria-busy="reading === 'loading'" @click="$emit('open')" @keydown.enter.self="$emit('open')">
+  <tr
+    class="row"
+    :class="[size, status?.need, status?.state, { old: reading !== 'ready' }]"
+    :aria-busy="reading === 'loading'"
+    @click="$emit('open')"
+    @keydown.enter.self="$emit('open')"
+  >
     <th scope="row">
       <div class="who">
-        <NeedMark :need="ranked.need" :state="status?.state ?? 'unknown'" :is-silenced="ranked.isSilenced" :size-px="size === 'low' ? 12 : 16" />
+        <NeedMark
+          :need="ranked.need"
+          :state="status?.state ?? 'unknown'"
+          :is-silenced="ranked.isSilenced"
+          :size-px="size === 'low' ? 12 : 16"
+        />
         <span class="clipped" :title="cluster.name">
-          <span class="name">{{ cluster.name }}</span> <small>{{ [cluster.critical && t('overview.critical'), cluster.engine, cluster.group].filter(Boolean).join(' · ') }}</small>
+          <span class="name">{{ cluster.name }}</span> <small>{{
+            [cluster.critical && t('overview.critical'), cluster.engine, cluster.group].filter(Boolean).join(' · ')
+          }}</small>
         </span>
         <span class="visually-hidden">{{ section }}</span>
       </div>
@@ -69,27 +103,81 @@ const silenced = computed(() => ofDay.value.length - count.value)
     <FigureCell data-leaves="first" :value="cells.lag" />
     <td class="end" data-leaves="first" :class="{ faint: count === 0 }">
       {{ count }}
-      <small v-if="silenced > 0" class="quiet" :title="t('overview.needs.silenced')">+{{ silenced }}<BellOff :size="11" role="img" :aria-label="t('overview.needs.silenced')" /></small>
+      <small v-if="silenced > 0" class="quiet" :title="t('overview.needs.silenced')"
+        >+{{ silenced }}<BellOff :size="11" role="img" :aria-label="t('overview.needs.silenced')"
+      /></small>
     </td>
   </tr>
 </template>
 
 <style scoped>
-.row { cursor: pointer; line-height: 18px; scroll-margin-top: 64px; }
-.row:hover { background: var(--surface-hover); }
-.row:focus-visible { outline-offset: -2px; }
-.row:not(.low) { box-shadow: inset 0 -1px var(--line); }
-th { font-weight: inherit; text-align: start; }
-.who { position: relative; display: grid; grid-template-columns: 24px minmax(0, 1fr); align-items: center; }
-.clipped, .tall small, .tall .now :deep(.third) { position: relative; display: block; overflow: hidden; text-overflow: ellipsis; }
-small { color: var(--text-3); font-size: var(--text-s); }
-.row:not(.low) .name { font-weight: var(--weight-strong); }
-.low, .tall .now :deep(.third) { font-size: var(--text-s); }
-.low .now, .tall .now :deep(.third) { color: var(--text-2); }
-.low .now :deep(strong) { font-weight: inherit; }
+.row {
+  cursor: pointer;
+  line-height: 18px;
+  scroll-margin-top: 64px;
+}
+.row:hover {
+  background: var(--surface-hover);
+}
+.row:focus-visible {
+  outline-offset: -2px;
+}
+.row:not(.low) {
+  box-shadow: inset 0 -1px var(--line);
+}
+th {
+  font-weight: inherit;
+  text-align: start;
+}
+.who {
+  position: relative;
+  display: grid;
+  grid-template-columns: 24px minmax(0, 1fr);
+  align-items: center;
+}
+.clipped,
+.tall small,
+.tall .now :deep(.third) {
+  position: relative;
+  display: block;
+  overflow: hidden;
+  text-overflow: ellipsis;
+}
+small {
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
+.row:not(.low) .name {
+  font-weight: var(--weight-strong);
+}
+.low,
+.tall .now :deep(.third) {
+  font-size: var(--text-s);
+}
+.low .now,
+.tall .now :deep(.third) {
+  color: var(--text-2);
+}
+.low .now :deep(strong) {
+  font-weight: inherit;
+}
 /* On one line, what is wrong goes before who leads. The title and screen readers have both. */
-.row:not(.tall, .well) .now :deep(.second) { position: absolute; width: 1px; overflow: hidden; clip-path: inset(50%); }
-.needs-you:not(.quorate) .margin { color: var(--state-lost); }
-.row .quiet { display: inline-flex; align-items: center; gap: 2px; }
-.behind .end, .row.old :is(.now, .end) { color: var(--text-3); }
+.row:not(.tall, .well) .now :deep(.second) {
+  position: absolute;
+  width: 1px;
+  overflow: hidden;
+  clip-path: inset(50%);
+}
+.needs-you:not(.quorate) .margin {
+  color: var(--state-lost);
+}
+.row .quiet {
+  display: inline-flex;
+  align-items: center;
+  gap: 2px;
+}
+.behind .end,
+.row.old :is(.now, .end) {
+  color: var(--text-3);
+}
 </style>

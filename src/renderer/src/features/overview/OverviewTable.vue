@@ -14,7 +14,14 @@ const BEYOND_SIGHT_PX = 120
 const AXIS_STEP_MS = 10_000
 /** When each column leaves a window that gets narrower. */
 const FIGURES = { margin: 'second', requests: 'second', commit: 'first', lag: 'first', incidents: 'first' } as const
-const STEPS: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1, PageDown: 20, PageUp: -20, End: Infinity, Home: -Infinity }
+const STEPS: Readonly<Record<string, number>> = {
+  ArrowDown: 1,
+  ArrowUp: -1,
+  PageDown: 20,
+  PageUp: -20,
+  End: Infinity,
+  Home: -Infinity,
+}
 const { t } = useI18n()
 const format = useFormat()
 const time = useTime()
@@ -32,12 +39,24 @@ const active = computed(() => rows.value.find(({ key }) => key === chosen.value)
 const bottomOf = (line: Line | undefined): number => (line === undefined ? 0 : line.topPx + line.heightPx)
 const shown = computed(() => {
   const byId = new Map(ranking.ranked.map((each) => [each.cluster.id, each]))
-  const inSight = props.lines.filter((line) => line === active.value || (bottomOf(line) > scrolledPx.value - BEYOND_SIGHT_PX && line.topPx < scrolledPx.value + heightPx.value + BEYOND_SIGHT_PX))
-  return inSight.map((line, at) => ({ ...line, number: props.lines.indexOf(line) + 2, ranked: byId.get(line.key), gapPx: line.topPx - bottomOf(inSight[at - 1]) }))
+  const inSight = props.lines.filter(
+    (line) =>
+      line === active.value ||
+      (bottomOf(line) > scrolledPx.value - BEYOND_SIGHT_PX &&
+        line.topPx < scrolledPx.value + heightPx.value + BEYOND_SIGHT_PX),
+  )
+  return inSight.map((line, at) => ({
+    ...line,
+    number: props.lines.indexOf(line) + 2,
+    ranked: byId.get(line.key),
+    gapPx: line.topPx - bottomOf(inSight[at - 1]),
+  }))
 })
 
 async function walk(by: number): Promise<void> {
-  chosen.value = rows.value[Math.max(0, Math.min(rows.value.length - 1, rows.value.findIndex((row) => row === active.value) + by))]?.key ?? ''
+  chosen.value =
+    rows.value[Math.max(0, Math.min(rows.value.length - 1, rows.value.findIndex((row) => row === active.value) + by))]
+      ?.key ?? ''
   await nextTick()
   const row = scroller.value?.querySelector<HTMLElement>('tr[tabindex="0"]')
   row?.focus({ preventScroll: true })
@@ -48,7 +67,10 @@ function onKey(event: KeyboardEvent): void {
   const stops = [row, ...row.querySelectorAll<HTMLElement>('.strip button')]
   const step = STEPS[event.key]
   if (step !== undefined) void walk(step)
-  else if (event.key === 'ArrowRight' || event.key === 'ArrowLeft') stops.at((stops.indexOf(event.target as HTMLElement) + (event.key === 'ArrowRight' ? 1 : -1)) % stops.length)?.focus()
+  else if (event.key === 'ArrowRight' || event.key === 'ArrowLeft')
+    stops
+      .at((stops.indexOf(event.target as HTMLElement) + (event.key === 'ArrowRight' ? 1 : -1)) % stops.length)
+      ?.focus()
   else return
   event.preventDefault()
   event.stopPropagation()
@@ -65,24 +87,55 @@ defineExpose({ walk })
           <th scope="col">{{ t('overview.columns.now') }}</th>
           <th scope="col" class="hours" data-leaves="last">
             {{ t('overview.columns.hours', { n: hours }, hours) }}
-            <small aria-hidden="true"><span v-for="tick in ticksOf(axis)" :key="tick" :style="{ right: placeOn(axis, { fromMs: tick, toMs: tick }).right }">{{ format.clock(tick).slice(0, 5) }}</span></small>
+            <small aria-hidden="true"
+              ><span
+                v-for="tick in ticksOf(axis)"
+                :key="tick"
+                :style="{ right: placeOn(axis, { fromMs: tick, toMs: tick }).right }"
+                >{{ format.clock(tick).slice(0, 5) }}</span
+              ></small
+            >
           </th>
-          <th v-for="(leaves, id) in FIGURES" :key="id" scope="col" class="end" :data-leaves="leaves">{{ t(`overview.columns.${id}`) }} <small>{{ t(`overview.units.${id}`) }}</small></th>
+          <th v-for="(leaves, id) in FIGURES" :key="id" scope="col" class="end" :data-leaves="leaves">
+            {{ t(`overview.columns.${id}`) }} <small>{{ t(`overview.units.${id}`) }}</small>
+          </th>
         </tr>
       </thead>
       <tbody>
         <template v-for="line in shown" :key="line.key">
           <tr v-if="line.gapPx > 0" aria-hidden="true" :style="{ height: `${line.gapPx}px` }" />
           <OverviewRow
-            v-if="line.ranked" :ranked="line.ranked" :size="line.size" :axis="axis" :style="{ height: `${line.heightPx}px` }" :aria-rowindex="line.number" :tabindex="line.key === active?.key ? 0 : -1"
-            @open="$emit('open', line.key, $event)" @focusin="chosen = line.key" @keydown="onKey"
+            v-if="line.ranked"
+            :ranked="line.ranked"
+            :size="line.size"
+            :axis="axis"
+            :style="{ height: `${line.heightPx}px` }"
+            :aria-rowindex="line.number"
+            :tabindex="line.key === active?.key ? 0 : -1"
+            @open="$emit('open', line.key, $event)"
+            @focusin="chosen = line.key"
+            @keydown="onKey"
           />
-          <tr v-else-if="line.size === 'heading'" class="heading" :style="{ height: `${line.heightPx}px` }" :aria-rowindex="line.number">
+          <tr
+            v-else-if="line.size === 'heading'"
+            class="heading"
+            :style="{ height: `${line.heightPx}px` }"
+            :aria-rowindex="line.number"
+          >
             <td colspan="2">
-              <b :class="order === 'need' && line.section">{{ order === 'need' ? t(`overview.needs.${line.section}`) : line.section || t('overview.group.none') }}</b> <b>{{ line.count }}</b>
-              {{ order === 'need' ? t(`overview.means.${line.section}`) : line.section === '' ? t('overview.group.how') : '' }}
+              <b :class="order === 'need' && line.section">{{
+                order === 'need' ? t(`overview.needs.${line.section}`) : line.section || t('overview.group.none')
+              }}</b> <b>{{ line.count }}</b>
+              {{
+                order === 'need'
+                  ? t(`overview.means.${line.section}`)
+                  : line.section === ''
+                    ? t('overview.group.how')
+                    : ''
+              }}
             </td>
-            <td data-leaves="last" /><td v-for="(leaves, id) in FIGURES" :key="id" :data-leaves="leaves" />
+            <td data-leaves="last" />
+            <td v-for="(leaves, id) in FIGURES" :key="id" :data-leaves="leaves" />
           </tr>
           <tr v-else aria-hidden="true" :style="{ height: `${line.heightPx}px` }" />
         </template>
@@ -93,24 +146,106 @@ defineExpose({ walk })
 </template>
 
 <style scoped>
-.board { overflow: hidden auto; overflow-anchor: none; border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); }
-table { width: 100%; table-layout: fixed; border-collapse: collapse; white-space: nowrap; }
-table :deep(:is(th, td)) { padding: 0 var(--space-3) 0 0; }
-table :deep(tr > :first-child) { padding-left: var(--space-3); }
-table :deep(.end) { text-align: end; font-variant-numeric: tabular-nums; }
-thead { position: sticky; top: 0; z-index: 2; background: var(--surface-2); box-shadow: 0 1px var(--line); }
-thead th { height: 38px; color: var(--text-2); font-size: var(--text-s); font-weight: var(--weight-medium); line-height: 15px; text-align: start; }
-thead small { position: relative; display: block; height: 15px; color: var(--text-3); font-size: 0.6875rem; font-weight: normal; }
-thead .end { width: 72px; }
-.cluster { width: 15%; text-indent: 24px; }
-.hours { width: 23%; }
-.hours span { position: absolute; translate: 50%; }
-.heading { background: var(--surface-1); box-shadow: inset 0 -1px var(--line); color: var(--text-3); font-size: var(--text-s); }
-b { margin-right: var(--space-1); color: var(--text-1); font-weight: var(--weight-strong); }
-b.needs-you { color: var(--state-lost); }
-b.watch { color: var(--state-risk); }
-b.well { color: var(--state-ok); }
-@media (max-width: 1280px) { table :deep([data-leaves='first']), .hours span:nth-child(odd) { display: none; } .cluster { width: 19%; } }
-@media (max-width: 960px) { table :deep([data-leaves='second']) { display: none; } }
-@media (max-width: 640px) { table :deep([data-leaves='last']) { display: none; } .cluster { width: 34%; } }
+.board {
+  overflow: hidden auto;
+  overflow-anchor: none;
+  border: 1px solid var(--line);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+}
+table {
+  width: 100%;
+  table-layout: fixed;
+  border-collapse: collapse;
+  white-space: nowrap;
+}
+table :deep(:is(th, td)) {
+  padding: 0 var(--space-3) 0 0;
+}
+table :deep(tr > :first-child) {
+  padding-left: var(--space-3);
+}
+table :deep(.end) {
+  text-align: end;
+  font-variant-numeric: tabular-nums;
+}
+thead {
+  position: sticky;
+  top: 0;
+  z-index: 2;
+  background: var(--surface-2);
+  box-shadow: 0 1px var(--line);
+}
+thead th {
+  height: 38px;
+  color: var(--text-2);
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+  line-height: 15px;
+  text-align: start;
+}
+thead small {
+  position: relative;
+  display: block;
+  height: 15px;
+  color: var(--text-3);
+  font-size: 0.6875rem;
+  font-weight: normal;
+}
+thead .end {
+  width: 72px;
+}
+.cluster {
+  width: 15%;
+  text-indent: 24px;
+}
+.hours {
+  width: 23%;
+}
+.hours span {
+  position: absolute;
+  translate: 50%;
+}
+.heading {
+  background: var(--surface-1);
+  box-shadow: inset 0 -1px var(--line);
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
+b {
+  margin-right: var(--space-1);
+  color: var(--text-1);
+  font-weight: var(--weight-strong);
+}
+b.needs-you {
+  color: var(--state-lost);
+}
+b.watch {
+  color: var(--state-risk);
+}
+b.well {
+  color: var(--state-ok);
+}
+@media (max-width: 1280px) {
+  table :deep([data-leaves='first']),
+  .hours span:nth-child(odd) {
+    display: none;
+  }
+  .cluster {
+    width: 19%;
+  }
+}
+@media (max-width: 960px) {
+  table :deep([data-leaves='second']) {
+    display: none;
+  }
+}
+@media (max-width: 640px) {
+  table :deep([data-leaves='last']) {
+    display: none;
+  }
+  .cluster {
+    width: 34%;
+  }
+}
 </style>

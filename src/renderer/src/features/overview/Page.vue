@@ -26,17 +26,23 @@ watch(order, (next) => localStorage.setItem(ORDER_KEY, next))
 
 const fresh = computed(() => linesOf(ranking.ranked, order.value, text.value))
 const [isPointed, isFocused] = [ref(false), ref(false)]
-/** The lines as the pointer or the focus found them; null while both are elsewhere. What the user asks for moves them at once. */
+/**
+ * The lines as the pointer or the focus found them; null while both are elsewhere. What the user asks for moves them at
+ * once.
+ */
 const held = shallowRef<readonly Line[] | null>(null)
 const hold = (): void => void (held.value = isPointed.value || isFocused.value ? fresh.value : null)
 watch([() => isPointed.value || isFocused.value, order, text, () => time.isLive], hold)
 const lines = computed(() => held.value ?? fresh.value)
 const changed = computed(() => changesBetween(lines.value, fresh.value))
-const onFocusOut = ({ currentTarget, relatedTarget }: FocusEvent): void => void (isFocused.value = (currentTarget as Node).contains(relatedTarget as Node | null))
+const onFocusOut = ({ currentTarget, relatedTarget }: FocusEvent): void =>
+  void (isFocused.value = (currentTarget as Node).contains(relatedTarget as Node | null))
 // A table that is removed tells of no pointer that leaves.
 watch(table, () => (isPointed.value = isFocused.value = false))
 
-const few = computed(() => (ranking.ranked.length <= FEW_MAX ? lines.value.flatMap(({ key }) => clusters.byId(key) ?? []) : []))
+const few = computed(() =>
+  ranking.ranked.length <= FEW_MAX ? lines.value.flatMap(({ key }) => clusters.byId(key) ?? []) : [],
+)
 function open(clusterId: string, atMs?: number): void {
   if (atMs !== undefined) time.goTo(atMs)
   void router.push({ name: 'topology', params: { clusterId } })
@@ -47,36 +53,114 @@ function open(clusterId: string, atMs?: number): void {
   <div class="overview" :class="{ few: few.length > 0 }">
     <header class="top">
       <h1>{{ t('overview.title') }}</h1>
-      <Segmented v-model="order" :label="t('overview.order')" :options="ORDERS.map((value) => ({ value, text: t(`overview.by.${value}`) }))" />
+      <Segmented
+        v-model="order"
+        :label="t('overview.order')"
+        :options="ORDERS.map((value) => ({ value, text: t(`overview.by.${value}`) }))"
+      />
       <span class="changed" role="status">{{ changed > 0 ? t('overview.changed', { n: changed }) : '' }}</span>
-      <ul class="legend" aria-hidden="true"><li v-for="kind in LEGEND" :key="kind"><StripPiece :kind="kind" />{{ t(`overview.legend.${kind}`) }}</li></ul>
+      <ul class="legend" aria-hidden="true">
+        <li v-for="kind in LEGEND" :key="kind"><StripPiece :kind="kind" />{{ t(`overview.legend.${kind}`) }}</li>
+      </ul>
       <TextInput
-        v-model="text" class="filter" type="search" :label="t('overview.filter')" :placeholder="t('overview.filter')" @keydown.esc="text = ''"
-        @keydown.down.prevent="table?.walk(-Infinity)" @enter="table?.walk(-Infinity)"
+        v-model="text"
+        class="filter"
+        type="search"
+        :label="t('overview.filter')"
+        :placeholder="t('overview.filter')"
+        @keydown.esc="text = ''"
+        @keydown.down.prevent="table?.walk(-Infinity)"
+        @enter="table?.walk(-Infinity)"
       />
     </header>
     <LoadingState v-if="clusters.list === null" :text="t('overview.loading')" />
-    <EmptyState v-else-if="lines.length === 0" :title="t('overview.nothingFits')"><Button @press="text = ''">{{ t('overview.clear') }}</Button></EmptyState>
+    <EmptyState v-else-if="lines.length === 0" :title="t('overview.nothingFits')"
+      ><Button @press="text = ''">{{ t('overview.clear') }}</Button></EmptyState
+    >
     <OverviewTable
-      v-else ref="table" :lines="lines" :order="order" @open="open" @pointermove="isPointed = true" @pointerleave="isPointed = false" @focusin="isFocused = true" @focusout="onFocusOut"
+      v-else
+      ref="table"
+      :lines="lines"
+      :order="order"
+      @open="open"
+      @pointermove="isPointed = true"
+      @pointerleave="isPointed = false"
+      @focusin="isFocused = true"
+      @focusout="onFocusOut"
     />
     <template v-if="few.length > 0">
-      <div class="drawings"><ClusterGlance v-for="cluster in few.slice(0, DRAWINGS_MAX)" :key="cluster.id" :cluster="cluster" @open="open(cluster.id)" /></div>
+      <div class="drawings">
+        <ClusterGlance
+          v-for="cluster in few.slice(0, DRAWINGS_MAX)"
+          :key="cluster.id"
+          :cluster="cluster"
+          @open="open(cluster.id)"
+        />
+      </div>
       <LatestIncidents :cluster-ids="few.map(({ id }) => id)" />
     </template>
   </div>
 </template>
 
 <style scoped>
-.overview { display: flex; flex-direction: column; gap: var(--space-2); height: 100%; padding: var(--space-2) var(--space-3); }
-.few { gap: var(--space-3); height: auto; min-height: 100%; }
-.top { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2) var(--space-3); }
-.changed { flex: 1 0 72px; font-size: var(--text-s); font-weight: var(--weight-strong); white-space: nowrap; }
-.legend { display: flex; gap: var(--space-3); color: var(--text-2); font-size: var(--text-s); }
-.legend li { display: flex; align-items: center; gap: 6px; }
-.legend .piece { width: 12px; }
-.filter { flex: 0 1 200px; }
-.drawings { display: grid; flex: 1 0 300px; grid-auto-flow: column; grid-auto-columns: minmax(0, 1fr); grid-template-rows: minmax(0, 1fr); gap: var(--space-3); contain: size; }
-@media (max-width: 1240px) { .legend { display: none; } }
-@media (max-width: 760px) { .drawings { display: none; } }
+.overview {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-2);
+  height: 100%;
+  padding: var(--space-2) var(--space-3);
+}
+.few {
+  gap: var(--space-3);
+  height: auto;
+  min-height: 100%;
+}
+.top {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2) var(--space-3);
+}
+.changed {
+  flex: 1 0 72px;
+  font-size: var(--text-s);
+  font-weight: var(--weight-strong);
+  white-space: nowrap;
+}
+.legend {
+  display: flex;
+  gap: var(--space-3);
+  color: var(--text-2);
+  font-size: var(--text-s);
+}
+.legend li {
+  display: flex;
+  align-items: center;
+  gap: 6px;
+}
+.legend .piece {
+  width: 12px;
+}
+.filter {
+  flex: 0 1 200px;
+}
+.drawings {
+  display: grid;
+  flex: 1 0 300px;
+  grid-auto-flow: column;
+  grid-auto-columns: minmax(0, 1fr);
+  grid-template-rows: minmax(0, 1fr);
+  gap: var(--space-3);
+  contain: size;
+}
+@media (max-width: 1240px) {
+  .legend {
+    display: none;
+  }
+}
+@media (max-width: 760px) {
+  .drawings {
+    display: none;
+  }
+}
 </style>

@@ -4,17 +4,49 @@ import { steady, type Ranked, type SteadyRank } from '../../composables/ranking/
 import { changesBetween, figuresOf, linesOf, type Order } from './model'
 import { STOPPED, stretchesOf } from './strip'
 
-const ranked = (name: string, need: Need, group: string | null = null): Ranked =>
-  ({ need, hasNoQuorum: false, isSilenced: false, isStopped: false, cluster: { id: name, name, kind: 'sandbox', isManaged: true, engine: 'Raft', critical: false, group, createdAtMs: 0, paused: false } })
+const ranked = (name: string, need: Need, group: string | null = null): Ranked => ({
+  need,
+  hasNoQuorum: false,
+  isSilenced: false,
+  isStopped: false,
+  cluster: {
+    id: name,
+    name,
+    kind: 'sandbox',
+    isManaged: true,
+    engine: 'Raft',
+    critical: false,
+    group,
+    createdAtMs: 0,
+    paused: false,
+  },
+})
 const all = [ranked('a10', 'well', 'eu'), ranked('a2', 'well'), ranked('b', 'watch'), ranked('c', 'needs-you', 'eu')]
 
 it.each<[Order, string, string]>([
-  ['need', '', '# needs-you,c,# watch,b,# well,a2,a10'], ['group', '', '# eu,c,a10,# ,b,a2'], ['name', '', 'a2,a10,b,c'], ['name', ' EU raft', 'a10,c'],
-])('lays out by %s with the filter "%s"', (order, text, keys) => expect(linesOf(all, order, text).map(({ key }) => key).join()).toBe(keys))
+  ['need', '', '# needs-you,c,# watch,b,# well,a2,a10'],
+  ['group', '', '# eu,c,a10,# ,b,a2'],
+  ['name', '', 'a2,a10,b,c'],
+  ['name', ' EU raft', 'a10,c'],
+])('lays out by %s with the filter "%s"', (order, text, keys) =>
+  expect(
+    linesOf(all, order, text)
+      .map(({ key }) => key)
+      .join(),
+  ).toBe(keys),
+)
 
 it('lists a silenced cluster and a stopped one apart from the three needs', () => {
-  const more = [{ ...ranked('off', 'well'), isStopped: true }, { ...ranked('quiet', 'needs-you'), isSilenced: true }, ...all]
-  expect(linesOf(more, 'need', '').map(({ key }) => key).join()).toBe('# needs-you,c,# watch,b,# silenced,quiet,# well,a2,a10,# stopped,off')
+  const more = [
+    { ...ranked('off', 'well'), isStopped: true },
+    { ...ranked('quiet', 'needs-you'), isSilenced: true },
+    ...all,
+  ]
+  expect(
+    linesOf(more, 'need', '')
+      .map(({ key }) => key)
+      .join(),
+  ).toBe('# needs-you,c,# watch,b,# silenced,quiet,# well,a2,a10,# stopped,off')
 })
 
 it('counts the clusters that changed, not those that they push aside', () => {
@@ -23,13 +55,18 @@ it('counts the clusters that changed, not those that they push aside', () => {
 
 it('changes a rank for trouble that lasts, not for one slow answer', () => {
   let rank: SteadyRank | undefined
-  const shown = (['well', 'watch', 'well', 'watch', 'needs-you', 'needs-you'] as const).map((need, second) => (rank = steady(rank, { need, hasNoQuorum: false, isStopped: false }, second * 1_000)).need)
+  const shown = (['well', 'watch', 'well', 'watch', 'needs-you', 'needs-you'] as const).map(
+    (need, second) => (rank = steady(rank, { need, hasNoQuorum: false, isStopped: false }, second * 1_000)).need,
+  )
   expect(shown).toEqual(['well', 'well', 'well', 'well', 'well', 'needs-you'])
 })
 
-it('has no figures for a cluster that was never heard', () => expect(figuresOf(null, null).requests).toEqual({ unknown: 'not-measured' }))
+it('has no figures for a cluster that was never heard', () =>
+  expect(figuresOf(null, null).requests).toEqual({ unknown: 'not-measured' }))
 
 it('draws a time without answers as a gap, unless the cluster was stopped', () => {
   const up = { atMs: [0, 150_000, 300_000], maximum: [1, 0, 1], stepMs: 30_000 }
-  expect(stretchesOf({ fromMs: 0, toMs: 600_000 }, [up], [{ atMs: 320_000, kind: STOPPED }]).map(({ kind }) => kind)).toEqual(['well', 'no-word', 'well', 'stopped'])
+  expect(
+    stretchesOf({ fromMs: 0, toMs: 600_000 }, [up], [{ atMs: 320_000, kind: STOPPED }]).map(({ kind }) => kind),
+  ).toEqual(['well', 'no-word', 'well', 'stopped'])
 })

@@ -14,7 +14,10 @@ export const STRIP_POINTS = 120
 export const [STOPPED, STARTED] = ['operation-cluster-stopped', 'operation-cluster-started']
 
 /** Six hours; one while no cluster is older than that. */
-export const axisOf = (toMs: number, oldestMs: number): Span => ({ fromMs: toMs - (toMs - oldestMs > HOUR_MS ? 6 : 1) * HOUR_MS, toMs })
+export const axisOf = (toMs: number, oldestMs: number): Span => ({
+  fromMs: toMs - (toMs - oldestMs > HOUR_MS ? 6 : 1) * HOUR_MS,
+  toMs,
+})
 
 /** Six round times of the local clock. */
 export function ticksOf({ fromMs, toMs }: Span): number[] {
@@ -32,9 +35,19 @@ export function placeOn(axis: Span, { fromMs, toMs }: Span): { right: string; wi
   return { right: percent(axis.toMs - endMs), width: percent(endMs - Math.max(fromMs, axis.fromMs)) }
 }
 
-/** When some member answered, when the cluster was stopped on purpose, and when nothing is known. `switches` are its stops and starts, newest first. */
-export function stretchesOf(span: Span, up: readonly Pick<SeriesPoints, 'atMs' | 'maximum' | 'stepMs'>[], switches: readonly Pick<RecordedEvent, 'atMs' | 'kind'>[]): Stretch[] {
-  const heard = up.flatMap(({ atMs, maximum, stepMs }) => atMs.filter((_, i) => maximum[i] === 1).map((fromMs) => ({ fromMs, toMs: fromMs + stepMs })))
+/**
+ * When some member answered, when the cluster was stopped on purpose, and when nothing is known. `switches` are its
+ * stops and starts, newest first.
+ */
+export function stretchesOf(
+  span: Span,
+  up: readonly Pick<SeriesPoints, 'atMs' | 'maximum' | 'stepMs'>[],
+  switches: readonly Pick<RecordedEvent, 'atMs' | 'kind'>[],
+): Stretch[] {
+  const heard = up
+    .flatMap(({ atMs, maximum, stepMs }) =>
+      atMs.filter((_, i) => maximum[i] === 1).map((fromMs) => ({ fromMs, toMs: fromMs + stepMs })),
+    )
     .sort((one, other) => other.fromMs - one.fromMs)
   let heardUntilMs = -Infinity
   const stepMs = Math.max((span.toMs - span.fromMs) / STRIP_POINTS, HOUR_MS / STRIP_POINTS)
@@ -42,7 +55,12 @@ export function stretchesOf(span: Span, up: readonly Pick<SeriesPoints, 'atMs' |
   for (let fromMs = span.fromMs; fromMs < span.toMs; fromMs += stepMs) {
     const toMs = Math.min(fromMs + stepMs, span.toMs)
     while ((heard.at(-1)?.fromMs ?? Infinity) <= toMs) heardUntilMs = Math.max(heardUntilMs, heard.pop()?.toMs ?? 0)
-    const kind = heardUntilMs >= toMs - stepMs ? 'well' : switches.find(({ atMs }) => atMs <= toMs)?.kind === STOPPED ? 'stopped' : 'no-word'
+    const kind =
+      heardUntilMs >= toMs - stepMs
+        ? 'well'
+        : switches.find(({ atMs }) => atMs <= toMs)?.kind === STOPPED
+          ? 'stopped'
+          : 'no-word'
     const joined = stretches.at(-1)?.kind === kind ? stretches.pop() : undefined
     stretches.push({ kind, fromMs: joined?.fromMs ?? fromMs, toMs })
   }

@@ -37,26 +37,35 @@ const format = useFormat()
 const toasts = useToasts()
 const chart = useTemplateRef<{ csv(): string; png(): Uint8Array | null }>('chart')
 
-const standing = computed(() => (props.leads ? 'leads' : props.lag ? standingOf(props.lag, props.silentAfterMs) : 'unknown'))
+const standing = computed(() =>
+  props.leads ? 'leads' : props.lag ? standingOf(props.lag, props.silentAfterMs) : 'unknown',
+)
 const current = computed(() => (props.lag ? currentOf(props.lag, props.unit) : null))
 const shown = computed(() => {
   if (current.value === null) return null
   return isUnknown(current.value) ? current.value : lagText(current.value, props.unit, locale.value)
 })
-const silentText = computed(() => (props.lag && !isUnknown(props.lag.silentForMs) ? format.value.span(props.lag.silentForMs) : '–'))
+const silentText = computed(() =>
+  props.lag && !isUnknown(props.lag.silentForMs) ? format.value.span(props.lag.silentForMs) : '–',
+)
 const words = computed(() => {
   if (props.leads) return t('replication.standing.leads')
   if (standing.value === 'silent') return t('replication.standing.silent', { span: silentText.value })
   const { lag } = props
   if (!lag || standing.value === 'unknown') return t('replication.standing.unknown')
-  const rate = isUnknown(lag.trendPerSecond) ? null : format.value.number(Math.abs(lag.trendPerSecond), Math.abs(lag.trendPerSecond) < 10 ? 1 : 0)
+  const rate = isUnknown(lag.trendPerSecond)
+    ? null
+    : format.value.number(Math.abs(lag.trendPerSecond), Math.abs(lag.trendPerSecond) < 10 ? 1 : 0)
   const eta = isUnknown(lag.etaSeconds) ? null : format.value.span(lag.etaSeconds * 1000)
-  if (standing.value === 'catching-up' && eta !== null && rate !== null) return t('replication.standing.catchingUpIn', { rate, eta })
+  if (standing.value === 'catching-up' && eta !== null && rate !== null)
+    return t('replication.standing.catchingUpIn', { rate, eta })
   if (standing.value === 'catching-up') return t('replication.standing.catchingUp', { rate: rate ?? '–' })
   if (standing.value === 'falling-behind') return t('replication.standing.fallingBehind', { rate: rate ?? '–' })
   return t(`replication.standing.${standing.value === 'level' && props.isOwnBacklog ? 'applied' : standing.value}`)
 })
-const chartLabel = computed(() => t('replication.chartLabel', { name: props.name, unit: t(`replication.units.${props.unit}`) }))
+const chartLabel = computed(() =>
+  t('replication.chartLabel', { name: props.name, unit: t(`replication.units.${props.unit}`) }),
+)
 
 async function save(kind: 'csv' | 'png'): Promise<void> {
   const content = kind === 'csv' ? chart.value?.csv() : chart.value?.png()
@@ -70,43 +79,133 @@ async function save(kind: 'csv' | 'png'): Promise<void> {
   <section class="follower" :class="standing" :aria-label="name">
     <header>
       <h2>{{ name }}</h2>
-      <p class="now"><span v-if="standing === 'silent'" class="silent">{{ silentText }}</span><Figure v-else-if="!leads" :value="shown" size="m" /></p>
+      <p class="now">
+        <span v-if="standing === 'silent'" class="silent">{{ silentText }}</span
+        ><Figure v-else-if="!leads" :value="shown" size="m" />
+      </p>
       <p class="words"><span class="sign" aria-hidden="true" />{{ words }}</p>
-      <p v-if="lag" class="by">{{ t('replication.by', { name: byName }) }} · {{ t(`replication.stages.${lag.stage}`) }} · {{ t(`replication.basis.${lag.basis}`) }}<template v-if="!isUnknown(lag.flow)"> · <span class="mono">{{ lag.flow }}</span></template></p>
+      <p v-if="lag" class="by">
+        {{ t('replication.by', { name: byName }) }} · {{ t(`replication.stages.${lag.stage}`) }} ·
+        {{ t(`replication.basis.${lag.basis}`)
+        }}<template v-if="!isUnknown(lag.flow)"> · <span class="mono">{{ lag.flow }}</span></template>
+      </p>
       <span class="tools">
-        <IconButton size="s" :label="t('page.exportPng', { what: chartLabel })" @press="save('png')"><Image :size="13" /></IconButton>
-        <IconButton size="s" :label="t('page.exportCsv', { what: chartLabel })" @press="save('csv')"><Download :size="13" /></IconButton>
+        <IconButton size="s" :label="t('page.exportPng', { what: chartLabel })" @press="save('png')"
+          ><Image :size="13"
+        /></IconButton>
+        <IconButton size="s" :label="t('page.exportCsv', { what: chartLabel })" @press="save('csv')"
+          ><Download :size="13"
+        /></IconButton>
       </span>
     </header>
     <div class="chart">
       <p v-if="lines.length === 0" class="none">{{ loading ? t('page.loading') : t('replication.noPoints') }}</p>
       <TimeChart
-        v-else ref="chart" :label="chartLabel" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="momentMs" :ceiling-at-least="Math.max(ceiling ?? 0, CEILING_MIN[unit])"
-        :marks="marks ?? []" :format-value="(value) => lagText(value, unit, locale)" :no-value-text="t('page.noValue')" @seek="emit('seek', $event)"
+        v-else
+        ref="chart"
+        :label="chartLabel"
+        :series="lines"
+        :from-ms="range.fromMs"
+        :to-ms="range.toMs"
+        :locale="locale"
+        :moment-ms="momentMs"
+        :ceiling-at-least="Math.max(ceiling ?? 0, CEILING_MIN[unit])"
+        :marks="marks ?? []"
+        :format-value="(value) => lagText(value, unit, locale)"
+        :no-value-text="t('page.noValue')"
+        @seek="emit('seek', $event)"
       />
     </div>
   </section>
 </template>
 
 <style scoped>
-.follower { display: flex; flex-direction: column; min-width: 0; background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-m); }
-header { display: grid; grid-template-columns: auto 1fr auto; gap: 0 var(--space-3); align-items: baseline; padding: var(--space-3) var(--space-3) var(--space-1); }
-header:last-child { padding-bottom: var(--space-3); }
-h2 { font-size: var(--text-m); font-weight: var(--weight-strong); color: var(--text-1); }
-.now { grid-column: 2; }
-.tools { grid-row: 1; grid-column: 3; display: flex; }
-.words, .by { grid-column: 1 / -1; font-size: var(--text-s); color: var(--text-2); }
-.by { color: var(--text-3); }
-.silent { font-size: var(--figure-m); color: var(--state-lost); }
-.sign::before { margin-right: 5px; font-weight: var(--weight-strong); }
-.level .sign::before { content: '='; color: var(--state-ok); }
-.behind .sign::before { content: '≈'; }
-.falling-behind .sign::before { content: '▲'; color: var(--state-risk); }
-.falling-behind .words { color: var(--state-risk); }
-.catching-up .sign::before { content: '▼'; color: var(--state-ok); }
-.silent .sign::before, .unknown .sign::before { content: '?'; }
-.follower.silent { border-color: var(--state-lost); }
-.follower.silent .words { color: var(--state-lost); }
-.chart { display: grid; flex: 1 0 110px; padding: 0 var(--space-2) var(--space-2) 0; }
-.none { display: grid; place-items: center; height: 100%; color: var(--text-3); font-size: var(--text-s); }
+.follower {
+  display: flex;
+  flex-direction: column;
+  min-width: 0;
+  background: var(--surface-2);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
+}
+header {
+  display: grid;
+  grid-template-columns: auto 1fr auto;
+  gap: 0 var(--space-3);
+  align-items: baseline;
+  padding: var(--space-3) var(--space-3) var(--space-1);
+}
+header:last-child {
+  padding-bottom: var(--space-3);
+}
+h2 {
+  font-size: var(--text-m);
+  font-weight: var(--weight-strong);
+  color: var(--text-1);
+}
+.now {
+  grid-column: 2;
+}
+.tools {
+  grid-row: 1;
+  grid-column: 3;
+  display: flex;
+}
+.words,
+.by {
+  grid-column: 1 / -1;
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
+.by {
+  color: var(--text-3);
+}
+.silent {
+  font-size: var(--figure-m);
+  color: var(--state-lost);
+}
+.sign::before {
+  margin-right: 5px;
+  font-weight: var(--weight-strong);
+}
+.level .sign::before {
+  content: '=';
+  color: var(--state-ok);
+}
+.behind .sign::before {
+  content: '≈';
+}
+.falling-behind .sign::before {
+  content: '▲';
+  color: var(--state-risk);
+}
+.falling-behind .words {
+  color: var(--state-risk);
+}
+.catching-up .sign::before {
+  content: '▼';
+  color: var(--state-ok);
+}
+.silent .sign::before,
+.unknown .sign::before {
+  content: '?';
+}
+.follower.silent {
+  border-color: var(--state-lost);
+}
+.follower.silent .words {
+  color: var(--state-lost);
+}
+.chart {
+  display: grid;
+  flex: 1 0 110px;
+  padding: 0 var(--space-2) var(--space-2) 0;
+}
+.none {
+  display: grid;
+  place-items: center;
+  height: 100%;
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
 </style>

@@ -26,16 +26,33 @@ const nameOf = (id: string): string => names.value.find((node) => node.id === id
 const followers = computed(() => followersOf(members.value, derivation.value?.lag ?? [], series.value))
 const leaderId = computed(() => (derivation.value ? leaderOf(derivation.value) : null))
 /** One colour for the words of one member, in every panel. */
-const reporterOf = (id: string): { label: string; colour: number } => ({ label: t('replication.by', { name: nameOf(id) }), colour: Math.max(0, names.value.findIndex((node) => node.id === id)) + 1 })
+const reporterOf = (id: string): { label: string; colour: number } => ({
+  label: t('replication.by', { name: nameOf(id) }),
+  colour:
+    Math.max(
+      0,
+      names.value.findIndex((node) => node.id === id),
+    ) + 1,
+})
 const chosen = ref<ReadonlySet<string> | null>(null)
-const charted = useSteady(() => chartedOf(followers.value.map((one) => one.id), chosen.value))
+const charted = useSteady(() =>
+  chartedOf(
+    followers.value.map((one) => one.id),
+    chosen.value,
+  ),
+)
 /** Apart from the lag, so that the charts are not drawn again with each observation. */
-const linesById = computed(() => new Map(charted.value.map((id) => [id, linesOf(series.value, LAG_METRICS[unit.value], id, reporterOf)])))
+const linesById = computed(
+  () => new Map(charted.value.map((id) => [id, linesOf(series.value, LAG_METRICS[unit.value], id, reporterOf)])),
+)
 const panels = computed(() =>
-  followers.value.filter((one) => charted.value.includes(one.id)).map((one) => ({
-    ...one, lag: derivation.value?.lag.find((lag) => lag.nodeId === one.id) ?? null,
-    lines: linesById.value.get(one.id) ?? [],
-  })),
+  followers.value
+    .filter((one) => charted.value.includes(one.id))
+    .map((one) => ({
+      ...one,
+      lag: derivation.value?.lag.find((lag) => lag.nodeId === one.id) ?? null,
+      lines: linesById.value.get(one.id) ?? [],
+    })),
 )
 const ceiling = computed(() => sharedCeiling([...linesById.value.values()], range.value.fromMs, range.value.toMs))
 const { marks } = useMarks(props.clusterId, range)
@@ -50,24 +67,55 @@ function toggle(id: string): void {
   <div class="followers">
     <div class="bar" role="toolbar" :aria-label="t('replication.toolbar')">
       <slot />
-      <p class="leader">{{ isView ? t('replication.inView') : leaderId === null ? t('replication.noLeader') : t('replication.leader', { name: nameOf(leaderId) }) }}</p>
+      <p class="leader">
+        {{
+          isView
+            ? t('replication.inView')
+            : leaderId === null
+              ? t('replication.noLeader')
+              : t('replication.leader', { name: nameOf(leaderId) })
+        }}
+      </p>
     </div>
     <EmptyState v-if="followers.length === 0" :title="t('replication.none')" :text="t('replication.noneHint')" />
     <template v-else>
-      <div v-if="followers.length > CHARTS_MAX" class="choose" role="group" :aria-label="t('replication.choose', { count: CHARTS_MAX })">
+      <div
+        v-if="followers.length > CHARTS_MAX"
+        class="choose"
+        role="group"
+        :aria-label="t('replication.choose', { count: CHARTS_MAX })"
+      >
         <span>{{ t('replication.choose', { count: CHARTS_MAX }) }}</span>
         <Button
-          v-for="one of followers" :key="one.id" size="s" :variant="charted.includes(one.id) ? 'default' : 'quiet'" :aria-pressed="charted.includes(one.id)"
-          :disabled="!charted.includes(one.id) && charted.length >= CHARTS_MAX" @press="toggle(one.id)"
+          v-for="one of followers"
+          :key="one.id"
+          size="s"
+          :variant="charted.includes(one.id) ? 'default' : 'quiet'"
+          :aria-pressed="charted.includes(one.id)"
+          :disabled="!charted.includes(one.id) && charted.length >= CHARTS_MAX"
+          @press="toggle(one.id)"
         >
-{{ one.name }}
-</Button>
+          {{ one.name }}
+        </Button>
       </div>
       <div class="panels">
         <FollowerPanel
-          v-for="panel of panels" :key="panel.id" :name="panel.name" :lag="panel.lag" :by-name="panel.lag ? nameOf(panel.lag.by) : ''" :unit="unit" :lines="panel.lines" :ceiling="ceiling" :marks="marks"
-          :loading="charts.isLoading" :range="range" :moment-ms="time.viewMs" :leads="panel.id === leaderId" :silent-after-ms="DEFAULT_THRESHOLDS.staleAfterMs"
-          :is-own-backlog="isView" @seek="time.goTo"
+          v-for="panel of panels"
+          :key="panel.id"
+          :name="panel.name"
+          :lag="panel.lag"
+          :by-name="panel.lag ? nameOf(panel.lag.by) : ''"
+          :unit="unit"
+          :lines="panel.lines"
+          :ceiling="ceiling"
+          :marks="marks"
+          :loading="charts.isLoading"
+          :range="range"
+          :moment-ms="time.viewMs"
+          :leads="panel.id === leaderId"
+          :silent-after-ms="DEFAULT_THRESHOLDS.staleAfterMs"
+          :is-own-backlog="isView"
+          @seek="time.goTo"
         />
       </div>
       <p class="faint">{{ t('replication.hint') }}</p>
@@ -76,10 +124,38 @@ function toggle(id: string): void {
 </template>
 
 <style scoped>
-.followers { display: flex; flex: 1; flex-direction: column; gap: var(--space-3); }
-.bar { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-2) var(--space-3); }
-.leader { color: var(--text-2); }
-.choose { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-1); font-size: var(--text-s); color: var(--text-2); }
-.panels { display: grid; flex: 1; grid-auto-rows: 1fr; gap: var(--space-3); }
-@media (min-width: 900px) { .panels:has(> :nth-child(4)) { grid-template-columns: repeat(2, minmax(0, 1fr)); } }
+.followers {
+  display: flex;
+  flex: 1;
+  flex-direction: column;
+  gap: var(--space-3);
+}
+.bar {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2) var(--space-3);
+}
+.leader {
+  color: var(--text-2);
+}
+.choose {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-1);
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
+.panels {
+  display: grid;
+  flex: 1;
+  grid-auto-rows: 1fr;
+  gap: var(--space-3);
+}
+@media (min-width: 900px) {
+  .panels:has(> :nth-child(4)) {
+    grid-template-columns: repeat(2, minmax(0, 1fr));
+  }
+}
 </style>

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** How writes reach the other members, now and over time: from a leader, from a primary, along a route, or from each to each. */
+/**
+ * How writes reach the other members, now and over time: from a leader, from a primary, along a route, or from each to
+ * each.
+ */
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useClusterMoment, useDerivation, useFailure } from '../../composables'
@@ -35,22 +38,60 @@ const logUnit = computed<'entries' | 'bytes' | null>((before) => {
   return isHeard && derivation.value ? logUnitOf(derivation.value, moment.value?.observations ?? []) : (before ?? null)
 })
 const chosenUnit = ref<LagUnit | null>(null)
-const unit = computed({ get: () => chosenUnit.value ?? logUnit.value ?? 'entries', set: (value) => { chosenUnit.value = value } })
+const unit = computed({
+  get: () => chosenUnit.value ?? logUnit.value ?? 'entries',
+  set: (value) => {
+    chosenUnit.value = value
+  },
+})
 const range = useTimeRange(spanMs, props.clusterId)
-const history = useSeries(props.clusterId, computed(() => [LAG_METRICS[unit.value]]), range, null, () => POINTS_MAX[derivation.value?.store || whole.value?.totals ? 'ofPair' : 'ofFollower'])
+const history = useSeries(
+  props.clusterId,
+  computed(() => [LAG_METRICS[unit.value]]),
+  range,
+  null,
+  () => POINTS_MAX[derivation.value?.store || whole.value?.totals ? 'ofPair' : 'ofFollower'],
+)
 const charts = computed((): PairCharts => {
   const series = history.series.value ?? []
   const isLoading = history.series.value === null && !history.failure.value
-  return { unit: unit.value, range: range.value, series, isLoading, ceiling: niceCeiling(Math.max(CEILING_MIN[unit.value], ...series.map(({ maximum }) => Math.max(...maximum)))) }
+  return {
+    unit: unit.value,
+    range: range.value,
+    series,
+    isLoading,
+    ceiling: niceCeiling(Math.max(CEILING_MIN[unit.value], ...series.map(({ maximum }) => Math.max(...maximum)))),
+  }
 })
-const view = computed(() => (derivation.value?.configuration ? RouteView : derivation.value?.store ? StoreView : logUnit.value ? PrimaryView : FollowersView))
-const units = computed(() => (logUnit.value ? [logUnit.value, 'seconds'] as const : ['entries', 'bytes', 'seconds'] as const).map((value) => ({ value, text: t(value === 'entries' && derivation.value?.store ? 'pairs.updates' : `replication.units.${value}`) })))
+const view = computed(() =>
+  derivation.value?.configuration
+    ? RouteView
+    : derivation.value?.store
+      ? StoreView
+      : logUnit.value
+        ? PrimaryView
+        : FollowersView,
+)
+const units = computed(() =>
+  (logUnit.value ? ([logUnit.value, 'seconds'] as const) : (['entries', 'bytes', 'seconds'] as const)).map((value) => ({
+    value,
+    text: t(value === 'entries' && derivation.value?.store ? 'pairs.updates' : `replication.units.${value}`),
+  })),
+)
 </script>
 
 <template>
   <div class="page">
-    <FailureNotice v-if="status === 'unavailable'" :words="momentFailure && tellFailure(momentFailure)" :title="t('page.momentUnavailable')" />
-    <FailureNotice v-if="history.failure.value" :words="tellFailure(history.failure.value)" :title="t('replication.historyUnavailable')" />
+    <FailureNotice
+      v-if="status === 'unavailable'"
+      :words="momentFailure && tellFailure(momentFailure)"
+      :title="t('page.momentUnavailable')"
+    />
+    <FailureNotice
+      v-if="history.failure.value"
+      :words="tellFailure(history.failure.value)"
+      :title="t('replication.historyUnavailable')"
+    />
     <LoadingState v-if="!derivation && status === 'loading'" />
     <component :is="view" v-else :cluster-id="clusterId" :charts="charts">
       <Segmented v-model="unit" :label="t('replication.unit')" :options="units" />
@@ -60,5 +101,11 @@ const units = computed(() => (logUnit.value ? [logUnit.value, 'seconds'] as cons
 </template>
 
 <style scoped>
-.page { display: flex; flex-direction: column; gap: var(--space-3); min-height: 100%; padding: var(--space-3) var(--space-4) var(--space-4); }
+.page {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+  min-height: 100%;
+  padding: var(--space-3) var(--space-4) var(--space-4);
+}
 </style>

@@ -10,20 +10,36 @@ import { lagText, type PairCharts } from './model'
 const props = defineProps<{ charts: PairCharts; from: string; to: string; label: string }>()
 const { t, locale } = useI18n()
 const time = useTime()
-const recorded = computed(() => props.charts.series.find(({ key }) => key.nodeId === props.from && key.peerId === props.to))
-const lines = computed(() => [{ id: props.to, label: props.label, colour: 1, points: recorded.value ? peaksOf(recorded.value) : [] }])
+const recorded = computed(() =>
+  props.charts.series.find(({ key }) => key.nodeId === props.from && key.peerId === props.to),
+)
+const lines = computed(() => [
+  { id: props.to, label: props.label, colour: 1, points: recorded.value ? peaksOf(recorded.value) : [] },
+])
 const text = (value: number): string => lagText(value, props.charts.unit, locale.value)
 </script>
 
 <template>
   <div class="pair-chart">
     <TimeChart
-      bare :label="label" :series="lines" :from-ms="charts.range.fromMs" :to-ms="charts.range.toMs" :locale="locale" :moment-ms="time.viewMs" :ceiling-at-least="charts.ceiling"
-      :format-value="text" :no-value-text="t('page.noValue')" @seek="time.goTo"
+      bare
+      :label="label"
+      :series="lines"
+      :from-ms="charts.range.fromMs"
+      :to-ms="charts.range.toMs"
+      :locale="locale"
+      :moment-ms="time.viewMs"
+      :ceiling-at-least="charts.ceiling"
+      :format-value="text"
+      :no-value-text="t('page.noValue')"
+      @seek="time.goTo"
     />
   </div>
 </template>
 
 <style scoped>
-.pair-chart { min-width: 0; height: 56px; }
+.pair-chart {
+  min-width: 0;
+  height: 56px;
+}
 </style>

@@ -8,7 +8,12 @@ import { useFormat } from '../../composables'
 import { Figure } from '../../ui'
 import { currentOf, lagText, type LagUnit } from './model'
 
-const props = defineProps<{ lag: Omit<PairLag, 'from' | 'to' | 'isHeard'> | undefined; isHeard: boolean; unit: LagUnit; inWords?: boolean }>()
+const props = defineProps<{
+  lag: Omit<PairLag, 'from' | 'to' | 'isHeard'> | undefined
+  isHeard: boolean
+  unit: LagUnit
+  inWords?: boolean
+}>()
 const { t, locale } = useI18n()
 const format = useFormat()
 const silentMs = computed(() => (props.lag && !props.isHeard ? knownOr(props.lag.silentForMs, null) : null))
@@ -16,7 +21,9 @@ const shown = computed(() => {
   const value = props.lag && props.isHeard ? currentOf(props.lag, props.unit) : unknown('unreachable')
   if (isUnknown(value)) return value
   const amount = lagText(value, props.unit, locale.value)
-  return props.inWords ? t(props.unit === 'entries' ? 'route.entriesBehind' : 'route.behind', { amount }, value === 1 ? 1 : 2) : amount
+  return props.inWords
+    ? t(props.unit === 'entries' ? 'route.entriesBehind' : 'route.behind', { amount }, value === 1 ? 1 : 2)
+    : amount
 })
 </script>
 
@@ -26,5 +33,8 @@ const shown = computed(() => {
 </template>
 
 <style scoped>
-.unheard { color: var(--state-lost); font-weight: var(--weight-medium); }
+.unheard {
+  color: var(--state-lost);
+  font-weight: var(--weight-medium);
+}
 </style>

@@ -12,7 +12,12 @@ import { CHARTS_MAX, type PairCharts } from './model'
 import PairChart from './PairChart.vue'
 import PairFigure from './PairFigure.vue'
 
-const props = defineProps<{ nodes: readonly DrawingNode[]; pairs: readonly PairLag[]; observations: readonly NodeObservation[]; charts: PairCharts }>()
+const props = defineProps<{
+  nodes: readonly DrawingNode[]
+  pairs: readonly PairLag[]
+  observations: readonly NodeObservation[]
+  charts: PairCharts
+}>()
 const { t } = useI18n()
 const format = useFormat()
 /** Of many members, one row has charts. */
@@ -20,34 +25,65 @@ const isLarge = computed(() => props.pairs.length > CHARTS_MAX)
 const chartedAt = ref(0)
 
 function detailOf(pair: PairLag): string {
-  if (!pair.isHeard) return isUnknown(pair.entries) || pair.entries === 0n ? '' : t('pairs.unconfirmed', { amount: format.value.number(pair.entries) })
-  return isUnknown(pair.seconds) || pair.seconds === 0 || props.charts.unit === 'seconds' ? '' : t('pairs.oldestAgo', { span: format.value.duration(pair.seconds * 1000) })
+  if (!pair.isHeard)
+    return isUnknown(pair.entries) || pair.entries === 0n
+      ? ''
+      : t('pairs.unconfirmed', { amount: format.value.number(pair.entries) })
+  return isUnknown(pair.seconds) || pair.seconds === 0 || props.charts.unit === 'seconds'
+    ? ''
+    : t('pairs.oldestAgo', { span: format.value.duration(pair.seconds * 1000) })
 }
-const rows = computed(() => props.nodes.map((from) => {
-  const said = from.stale ? undefined : props.observations.find(({ nodeId }) => nodeId === from.id)
-  return {
-    from, requests: said ? vitalOf(said, 'requests-per-second') : unknown('unreachable'),
-    cells: props.nodes.map((to) => ({ to, pair: props.pairs.find((each) => each.from === from.id && each.to === to.id) })),
-  }
-}))
+const rows = computed(() =>
+  props.nodes.map((from) => {
+    const said = from.stale ? undefined : props.observations.find(({ nodeId }) => nodeId === from.id)
+    return {
+      from,
+      requests: said ? vitalOf(said, 'requests-per-second') : unknown('unreachable'),
+      cells: props.nodes.map((to) => ({
+        to,
+        pair: props.pairs.find((each) => each.from === from.id && each.to === to.id),
+      })),
+    }
+  }),
+)
 </script>
 
 <template>
   <table :class="{ large: isLarge }">
     <thead>
-      <tr><th scope="col">{{ t('pairs.writtenAt') }}</th><th v-for="node of nodes" :key="node.id" scope="col">{{ t('pairs.towards', { name: node.name }) }}</th></tr>
+      <tr>
+        <th scope="col">{{ t('pairs.writtenAt') }}</th>
+        <th v-for="node of nodes" :key="node.id" scope="col">{{ t('pairs.towards', { name: node.name }) }}</th>
+      </tr>
     </thead>
     <tbody>
       <tr v-for="({ from, requests, cells }, at) of rows" :key="from.id" :class="{ stale: from.stale }">
         <th scope="row">
-          <span class="name"><svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="from.glyph" :stale="from.stale" /></svg>{{ from.name }}</span>
+          <span class="name"
+            ><svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true">
+              <GlyphShape :glyph="from.glyph" :stale="from.stale" /></svg
+            >{{ from.name }}</span
+          >
           <small>{{ [from.roleText, from.domain].filter(Boolean).join(', ') }}</small>
-          <label v-if="isLarge" class="name faint"><input v-model="chartedAt" type="radio" name="charted" :value="at">{{ t('pairs.charts') }}<span class="visually-hidden">{{ from.name }}</span></label>
+          <label v-if="isLarge" class="name faint"
+            ><input v-model="chartedAt" type="radio" name="charted" :value="at" />{{ t('pairs.charts')
+            }}<span class="visually-hidden">{{ from.name }}</span></label
+          >
         </th>
         <td v-for="{ to, pair } of cells" :key="to.id" :class="{ own: !pair }">
           <div v-if="pair" class="cell">
-            <p><PairFigure :lag="pair" :is-heard="pair.isHeard" :unit="charts.unit" /> <small>{{ detailOf(pair) }}</small></p>
-            <PairChart v-if="!isLarge || at === chartedAt" :charts="charts" :from="from.id" :to="to.id" :label="t('pairs.chart', { from: from.name, to: to.name })" />
+            <p>
+              <PairFigure :lag="pair" :is-heard="pair.isHeard" :unit="charts.unit" /> <small>{{
+                detailOf(pair)
+              }}</small>
+            </p>
+            <PairChart
+              v-if="!isLarge || at === chartedAt"
+              :charts="charts"
+              :from="from.id"
+              :to="to.id"
+              :label="t('pairs.chart', { from: from.name, to: to.name })"
+            />
           </div>
           <p v-else><Figure :value="requests" /> <small>{{ t('pairs.requests') }}</small></p>
         </td>
@@ -57,16 +93,50 @@ const rows = computed(() => props.nodes.map((from) => {
 </template>
 
 <style scoped>
-table { width: 100%; table-layout: fixed; }
-th, td { padding: var(--space-2) var(--space-3); text-align: start; }
-th:first-child { width: 112px; }
-tbody tr { border-top: 1px solid var(--line); }
-td { border-left: 1px solid var(--line); }
-small { display: block; min-height: 1lh; }
-.name { display: flex; align-items: center; gap: 6px; }
-input { margin: 0; }
-.own { background: var(--surface-1); }
-.stale { color: var(--text-3); }
-.cell { display: grid; grid-template-columns: 124px minmax(0, 1fr); align-items: center; min-height: 64px; }
-.large .cell { grid-template-columns: minmax(0, 1fr); min-height: 0; }
+table {
+  width: 100%;
+  table-layout: fixed;
+}
+th,
+td {
+  padding: var(--space-2) var(--space-3);
+  text-align: start;
+}
+th:first-child {
+  width: 112px;
+}
+tbody tr {
+  border-top: 1px solid var(--line);
+}
+td {
+  border-left: 1px solid var(--line);
+}
+small {
+  display: block;
+  min-height: 1lh;
+}
+.name {
+  display: flex;
+  align-items: center;
+  gap: 6px;
+}
+input {
+  margin: 0;
+}
+.own {
+  background: var(--surface-1);
+}
+.stale {
+  color: var(--text-3);
+}
+.cell {
+  display: grid;
+  grid-template-columns: 124px minmax(0, 1fr);
+  align-items: center;
+  min-height: 64px;
+}
+.large .cell {
+  grid-template-columns: minmax(0, 1fr);
+  min-height: 0;
+}
 </style>

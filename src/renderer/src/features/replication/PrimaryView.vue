@@ -25,40 +25,90 @@ const time = useTime()
 const derivation = useDerivation(() => props.clusterId)
 const { moment } = useClusterMoment(() => props.clusterId)
 const range = computed(() => props.charts.range)
-const kept = useSeries(props.clusterId, computed(() => ['slot-kept-bytes']), range, null, () => POINTS_MAX)
+const kept = useSeries(
+  props.clusterId,
+  computed(() => ['slot-kept-bytes']),
+  range,
+  null,
+  () => POINTS_MAX,
+)
 const { marks } = useMarks(props.clusterId, range)
 
 const observations = computed(() => moment.value?.observations ?? [])
 const words = computed(() => (derivation.value ? wordsOf(derivation.value, observations.value) : []))
 const primary = computed(() => (derivation.value ? primaryOf(derivation.value, words.value) : undefined))
 const unit = computed(() => (derivation.value && logUnitOf(derivation.value, observations.value)) ?? 'bytes')
-const names = useSteady(() => [...(derivation.value?.positions ?? []), ...(derivation.value?.lag ?? [])].map(({ nodeId, name }) => ({ nodeId, name })))
+const names = useSteady(() =>
+  [...(derivation.value?.positions ?? []), ...(derivation.value?.lag ?? [])].map(({ nodeId, name }) => ({
+    nodeId,
+    name,
+  })),
+)
 const nameOf = (id: string | undefined): string | undefined => names.value.find(({ nodeId }) => nodeId === id)?.name
 
 function linesOf(series: readonly SeriesPoints[], labelOf: (key: SeriesPoints['key']) => string): ChartSeries[] {
-  return series.filter(({ atMs }) => atMs.length > 0).toSorted((one, other) => Math.max(...other.maximum) - Math.max(...one.maximum)).slice(0, LINES_MAX)
+  return series
+    .filter(({ atMs }) => atMs.length > 0)
+    .toSorted((one, other) => Math.max(...other.maximum) - Math.max(...one.maximum))
+    .slice(0, LINES_MAX)
     .map((one) => ({ id: `${one.key.nodeId} ${one.key.peerId ?? ''}`, label: labelOf(one.key), points: peaksOf(one) }))
-    .sort((one, other) => one.label.localeCompare(other.label)).map((line, at) => ({ ...line, colour: at + 1 }))
+    .sort((one, other) => one.label.localeCompare(other.label))
+    .map((line, at) => ({ ...line, colour: at + 1 }))
 }
 const lagSeries = computed(() => props.charts.series)
-const lagLines = computed(() => linesOf(lagSeries.value.filter(({ key }) => nameOf(key.peerId) !== undefined), ({ nodeId, peerId }) => `${nameOf(nodeId) ?? nodeId} → ${nameOf(peerId) ?? ''}`))
-const keptLines = computed(() => linesOf(kept.series.value ?? [], ({ nodeId, peerId = '' }) => t('standbys.keptOn', { slot: peerId, name: nameOf(nodeId) ?? nodeId })))
+const lagLines = computed(() =>
+  linesOf(
+    lagSeries.value.filter(({ key }) => nameOf(key.peerId) !== undefined),
+    ({ nodeId, peerId }) => `${nameOf(nodeId) ?? nodeId} → ${nameOf(peerId) ?? ''}`,
+  ),
+)
+const keptLines = computed(() =>
+  linesOf(kept.series.value ?? [], ({ nodeId, peerId = '' }) =>
+    t('standbys.keptOn', { slot: peerId, name: nameOf(nodeId) ?? nodeId }),
+  ),
+)
 const hasSlots = computed(() => words.value.some(({ group }) => (group.slots?.length ?? 0) > 0))
-const shared = computed(() => ({ fromMs: range.value.fromMs, toMs: range.value.toMs, locale: locale.value, momentMs: time.viewMs, marks: marks.value, noValueText: t('page.noValue') }))
+const shared = computed(() => ({
+  fromMs: range.value.fromMs,
+  toMs: range.value.toMs,
+  locale: locale.value,
+  momentMs: time.viewMs,
+  marks: marks.value,
+  noValueText: t('page.noValue'),
+}))
 </script>
 
 <template>
   <div v-if="derivation" class="view">
-    <Panel :heading="t('standbys.heading')" :note="primary ? t('standbys.note', { name: primary.name }) : t('standbys.noPrimary')" flush>
-      <StageTable :derivation="derivation" :words="words" :primary="primary" :stages="stagesOf(derivation.lag, unit)" :unit="unit" />
+    <Panel
+      :heading="t('standbys.heading')"
+      :note="primary ? t('standbys.note', { name: primary.name }) : t('standbys.noPrimary')"
+      flush
+    >
+      <StageTable
+        :derivation="derivation"
+        :words="words"
+        :primary="primary"
+        :stages="stagesOf(derivation.lag, unit)"
+        :unit="unit"
+      />
     </Panel>
     <div class="halves">
       <Panel :heading="t('standbys.lag')">
         <template #tools><slot /></template>
         <div class="column">
-          <p v-if="lagLines.length === 0" class="faint">{{ charts.isLoading ? t('page.loading') : t('replication.noPoints') }}</p>
+          <p v-if="lagLines.length === 0" class="faint">
+            {{ charts.isLoading ? t('page.loading') : t('replication.noPoints') }}
+          </p>
           <div v-else class="chart">
-            <TimeChart v-bind="shared" :label="t('standbys.lag')" :series="lagLines" :ceiling-at-least="CEILING_MIN[charts.unit]" :format-value="(value) => lagText(value, charts.unit, locale)" @seek="time.goTo" />
+            <TimeChart
+              v-bind="shared"
+              :label="t('standbys.lag')"
+              :series="lagLines"
+              :ceiling-at-least="CEILING_MIN[charts.unit]"
+              :format-value="(value) => lagText(value, charts.unit, locale)"
+              @seek="time.goTo"
+            />
           </div>
         </div>
       </Panel>
@@ -67,7 +117,14 @@ const shared = computed(() => ({ fromMs: range.value.fromMs, toMs: range.value.t
         <Panel v-if="keptLines.length > 0" class="kept" :heading="t('standbys.kept')">
           <div class="column">
             <div class="chart">
-              <TimeChart v-bind="shared" :label="t('standbys.kept')" :series="keptLines" :ceiling-at-least="CEILING_MIN.bytes" :format-value="(value) => lagText(value, 'bytes', locale)" @seek="time.goTo" />
+              <TimeChart
+                v-bind="shared"
+                :label="t('standbys.kept')"
+                :series="keptLines"
+                :ceiling-at-least="CEILING_MIN.bytes"
+                :format-value="(value) => lagText(value, 'bytes', locale)"
+                @seek="time.goTo"
+              />
             </div>
           </div>
         </Panel>
@@ -78,7 +135,18 @@ const shared = computed(() => ({ fromMs: range.value.fromMs, toMs: range.value.t
 
 <style scoped src="./view.css" />
 <style scoped>
-.halves { display: grid; flex: 1; gap: var(--space-3); }
-@media (min-width: 900px) { .halves { grid-auto-columns: minmax(0, 1fr); grid-auto-flow: column; } }
-.kept { flex: 1; }
+.halves {
+  display: grid;
+  flex: 1;
+  gap: var(--space-3);
+}
+@media (min-width: 900px) {
+  .halves {
+    grid-auto-columns: minmax(0, 1fr);
+    grid-auto-flow: column;
+  }
+}
+.kept {
+  flex: 1;
+}
 </style>

@@ -13,74 +13,205 @@ import PairChart from './PairChart.vue'
 import PairFigure from './PairFigure.vue'
 import { seatOf, type Hop } from './route'
 
-const props = defineProps<{ route: Route; hops: readonly Hop[]; derivation: ClusterDerivation; moment: ClusterMoment | null; charts: PairCharts; pacerId: string | undefined }>()
+const props = defineProps<{
+  route: Route
+  hops: readonly Hop[]
+  derivation: ClusterDerivation
+  moment: ClusterMoment | null
+  charts: PairCharts
+  pacerId: string | undefined
+}>()
 const lit = defineModel<string | null>('lit', { required: true })
 const { t } = useI18n()
 const format = useFormat()
 const nodes = computed(() => drawingNodes(props.derivation.topology.nodes, new Map(), t))
-const members = computed(() => props.hops.flatMap((hop, at) => nodes.value.filter(({ id }) => id === hop.id).map((node) => ({
-  ...hop, node, seat: seatOf(props.route, at, props.hops.length), sender: nodes.value.find(({ id }) => id === node.fedBy),
-  lag: props.derivation.lag.find(({ nodeId }) => nodeId === hop.id),
-  where: [props.moment?.expected.find(({ id }) => id === hop.id)?.host, node.domain].filter(Boolean).join(', '),
-}))))
+const members = computed(() =>
+  props.hops.flatMap((hop, at) =>
+    nodes.value
+      .filter(({ id }) => id === hop.id)
+      .map((node) => ({
+        ...hop,
+        node,
+        seat: seatOf(props.route, at, props.hops.length),
+        sender: nodes.value.find(({ id }) => id === node.fedBy),
+        lag: props.derivation.lag.find(({ nodeId }) => nodeId === hop.id),
+        where: [props.moment?.expected.find(({ id }) => id === hop.id)?.host, node.domain].filter(Boolean).join(', '),
+      })),
+  ),
+)
 const others = computed(() => nodes.value.filter(({ id }) => !props.hops.some((hop) => hop.id === id)))
-const columns = computed(() => (props.route === 'star' ? '96px 1fr 96px 1fr 96px' : `auto 88px ${'minmax(112px, 1fr) 88px '.repeat(props.hops.length - 1)}auto`))
+const columns = computed(() =>
+  props.route === 'star'
+    ? '96px 1fr 96px 1fr 96px'
+    : `auto 88px ${'minmax(112px, 1fr) 88px '.repeat(props.hops.length - 1)}auto`,
+)
 const requests = computed(() => {
   const said = props.moment?.observations.find(({ nodeId }) => nodeId === props.hops[0]?.id)
   return said ? vitalOf(said, 'requests-per-second') : unknown('unreachable')
 })
 const committed = computed(() => {
-  const position = props.derivation.positions.find(({ nodeId }) => nodeId === props.hops.at(-1)?.id)?.committed ?? unknown('unreachable')
+  const position =
+    props.derivation.positions.find(({ nodeId }) => nodeId === props.hops.at(-1)?.id)?.committed ??
+    unknown('unreachable')
   return isUnknown(position) ? position : position.value
 })
 </script>
 
 <template>
   <div class="route" :class="route" :style="{ gridTemplateColumns: columns }">
-    <p v-if="route === 'line'" class="end"><b>{{ t('route.requests') }}</b><i class="arrow" /><Figure :value="requests" :unit="`/${t('ui.units.s')}`" /></p>
+    <p v-if="route === 'line'" class="end">
+      <b>{{ t('route.requests') }}</b><i class="arrow" /><Figure :value="requests" :unit="`/${t('ui.units.s')}`" />
+    </p>
     <template v-for="{ id, node, seat, sender, lag, where, flushMs, rttMs } of members" :key="id">
-      <div v-if="sender" class="link" :class="{ left: seat.pointsLeft, broken: rttMs === null }" :style="{ gridArea: seat.link }">
+      <div
+        v-if="sender"
+        class="link"
+        :class="{ left: seat.pointsLeft, broken: rttMs === null }"
+        :style="{ gridArea: seat.link }"
+      >
         <b><PairFigure :lag="lag" :is-heard="rttMs !== null" :unit="charts.unit" in-words /></b>
         <i class="arrow" /><i class="arrow back" />
-        <span class="faint">{{ rttMs === null ? t('route.noRoundTrip') : t('route.roundTrip', { span: format.milliseconds(rttMs) }) }}</span>
-        <PairChart :charts="charts" :from="sender.id" :to="id" :label="t('pairs.chart', { from: sender.name, to: node.name })" />
+        <span class="faint">{{
+          rttMs === null ? t('route.noRoundTrip') : t('route.roundTrip', { span: format.milliseconds(rttMs) })
+        }}</span>
+        <PairChart
+          :charts="charts"
+          :from="sender.id"
+          :to="id"
+          :label="t('pairs.chart', { from: sender.name, to: node.name })"
+        />
       </div>
-      <div class="member" :class="{ lit: lit === id, hub: !sender && route === 'star' && hops.length > 3 }" :style="{ gridArea: seat.member }" @pointerenter="lit = id" @pointerleave="lit = null">
-        <svg width="60" height="60" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="node.glyph" :radius="23" :stale="node.stale" /></svg>
+      <div
+        class="member"
+        :class="{ lit: lit === id, hub: !sender && route === 'star' && hops.length > 3 }"
+        :style="{ gridArea: seat.member }"
+        @pointerenter="lit = id"
+        @pointerleave="lit = null"
+      >
+        <svg width="60" height="60" viewBox="-30 -30 60 60" aria-hidden="true">
+          <GlyphShape :glyph="node.glyph" :radius="23" :stale="node.stale" />
+        </svg>
         <h3>{{ node.name }}</h3>
         <span :class="{ down: node.glyph === 'down' }">{{ node.roleText }}</span>
         <span v-if="where" class="faint">{{ where }}</span>
-        <b v-if="flushMs !== null" :class="{ slow: id === pacerId }">{{ t('route.disk', { span: format.milliseconds(flushMs) }) }}</b>
+        <b v-if="flushMs !== null" :class="{ slow: id === pacerId }">{{
+          t('route.disk', { span: format.milliseconds(flushMs) })
+        }}</b>
       </div>
     </template>
-    <p v-if="route === 'line'" class="end"><b>{{ t('topology.said.committed') }}</b><i class="arrow" /><Figure :value="committed" /></p>
+    <p v-if="route === 'line'" class="end">
+      <b>{{ t('topology.said.committed') }}</b><i class="arrow" /><Figure :value="committed" />
+    </p>
   </div>
   <ul v-if="others.length > 0" class="others" :aria-label="t('route.others')">
     <li class="faint" aria-hidden="true">{{ t('route.others') }}</li>
     <li v-for="node of others" :key="node.id">
-      <svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="node.glyph" :stale="node.stale" /></svg><b>{{ node.name }}</b> {{ node.roleText }}
-      <PairFigure v-if="node.fedBy" is-heard :lag="derivation.lag.find(({ nodeId }) => nodeId === node.id)" :unit="charts.unit" in-words />
+      <svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true">
+        <GlyphShape :glyph="node.glyph" :stale="node.stale" /></svg
+      ><b>{{ node.name }}</b> {{ node.roleText }}
+      <PairFigure
+        v-if="node.fedBy"
+        is-heard
+        :lag="derivation.lag.find(({ nodeId }) => nodeId === node.id)"
+        :unit="charts.unit"
+        in-words
+      />
     </li>
   </ul>
 </template>
 
 <style scoped>
-.route { display: grid; justify-content: safe center; gap: var(--space-3) var(--space-1); padding: var(--space-4); overflow-x: auto; font-size: var(--text-s); text-align: center; font-variant-numeric: tabular-nums; }
-b { font-weight: var(--weight-strong); }
-h3 { font-size: var(--text-m); font-weight: var(--weight-strong); color: var(--text-1); }
-.member { display: flex; flex-direction: column; align-items: center; border-radius: var(--radius-m); overflow-wrap: anywhere; }
-.hub { justify-content: center; border: 1px solid var(--line-strong); }
-.lit { background: var(--surface-hover); }
-.link, .end { min-width: 60px; }
-.link > b, .end > b { display: block; line-height: 20px; }
-.arrow { position: relative; display: block; margin: 5px 8px 8px 0; color: var(--text-2); border-top: 2px solid; }
-.arrow::after { content: ''; position: absolute; top: -6px; right: -8px; width: 10px; height: 10px; background: currentcolor; clip-path: polygon(0 0, 100% 50%, 0 100%); }
-.back { color: var(--line-control); border-top: 1px dashed; }
-.link:not(.left) .back, .left .arrow:not(.back) { margin-inline: 8px 0; scale: -1 1; }
-.end .arrow { color: var(--accent); }
-.broken .arrow { color: var(--state-lost); border-top-style: dotted; }
-.slow { color: var(--state-risk); }
-.down { color: var(--state-lost); }
-.others { display: flex; flex-wrap: wrap; gap: var(--space-1) var(--space-4); padding: var(--space-2) var(--space-3); border-top: 1px solid var(--line); font-size: var(--text-s); }
-.others li { display: flex; align-items: center; gap: 6px; }
+.route {
+  display: grid;
+  justify-content: safe center;
+  gap: var(--space-3) var(--space-1);
+  padding: var(--space-4);
+  overflow-x: auto;
+  font-size: var(--text-s);
+  text-align: center;
+  font-variant-numeric: tabular-nums;
+}
+b {
+  font-weight: var(--weight-strong);
+}
+h3 {
+  font-size: var(--text-m);
+  font-weight: var(--weight-strong);
+  color: var(--text-1);
+}
+.member {
+  display: flex;
+  flex-direction: column;
+  align-items: center;
+  border-radius: var(--radius-m);
+  overflow-wrap: anywhere;
+}
+.hub {
+  justify-content: center;
+  border: 1px solid var(--line-strong);
+}
+.lit {
+  background: var(--surface-hover);
+}
+.link,
+.end {
+  min-width: 60px;
+}
+.link > b,
+.end > b {
+  display: block;
+  line-height: 20px;
+}
+.arrow {
+  position: relative;
+  display: block;
+  margin: 5px 8px 8px 0;
+  color: var(--text-2);
+  border-top: 2px solid;
+}
+.arrow::after {
+  content: '';
+  position: absolute;
+  top: -6px;
+  right: -8px;
+  width: 10px;
+  height: 10px;
+  background: currentcolor;
+  clip-path: polygon(0 0, 100% 50%, 0 100%);
+}
+.back {
+  color: var(--line-control);
+  border-top: 1px dashed;
+}
+.link:not(.left) .back,
+.left .arrow:not(.back) {
+  margin-inline: 8px 0;
+  scale: -1 1;
+}
+.end .arrow {
+  color: var(--accent);
+}
+.broken .arrow {
+  color: var(--state-lost);
+  border-top-style: dotted;
+}
+.slow {
+  color: var(--state-risk);
+}
+.down {
+  color: var(--state-lost);
+}
+.others {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-1) var(--space-4);
+  padding: var(--space-2) var(--space-3);
+  border-top: 1px solid var(--line);
+  font-size: var(--text-s);
+}
+.others li {
+  display: flex;
+  align-items: center;
+  gap: 6px;
+}
 </style>

@@ -10,8 +10,30 @@ defineProps<{ stage: Stage }>()
 </template>
 
 <style scoped>
-.mark { display: inline-block; box-sizing: border-box; width: 11px; height: 11px; border: 1.5px solid var(--text-1); background: var(--surface-2); }
-.sent { width: 2px; height: 13px; border: 0; background: var(--text-1); }
-.written { width: 13px; height: 13px; border-radius: 50%; }
-.applied { width: 9px; height: 9px; border: 0; border-radius: 50%; background: var(--accent); }
+.mark {
+  display: inline-block;
+  box-sizing: border-box;
+  width: 11px;
+  height: 11px;
+  border: 1.5px solid var(--text-1);
+  background: var(--surface-2);
+}
+.sent {
+  width: 2px;
+  height: 13px;
+  border: 0;
+  background: var(--text-1);
+}
+.written {
+  width: 13px;
+  height: 13px;
+  border-radius: 50%;
+}
+.applied {
+  width: 9px;
+  height: 9px;
+  border: 0;
+  border-radius: 50%;
+  background: var(--accent);
+}
 </style>

@@ -1,8 +1,19 @@
 <script setup lang="ts">
-/** How far each member is behind at each stage. The newest write is the right edge, and whoever is behind reaches to the left. */
+/**
+ * How far each member is behind at each stage. The newest write is the right edge, and whoever is behind reaches to the
+ * left.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { isUnknown, knownOr, positionLabel, unknown, type Measured, type Position, type Stage } from '../../../../core/observation'
+import {
+  isUnknown,
+  knownOr,
+  positionLabel,
+  unknown,
+  type Measured,
+  type Position,
+  type Stage,
+} from '../../../../core/observation'
 import type { ClusterDerivation, FollowerLag } from '../../../../core/observe'
 import { useFormat } from '../../composables'
 import { drawingNodes } from '../../composables/drawing/drawing'
@@ -14,56 +25,121 @@ import { lagText } from './model'
 import { behindOf, courseOf, scaleOf, troubleOf, type Word } from './primary'
 import StageMark from './StageMark.vue'
 
-const props = defineProps<{ derivation: ClusterDerivation; words: readonly Word[]; primary: Word | undefined; stages: readonly Stage[]; unit: Position['unit'] }>()
+const props = defineProps<{
+  derivation: ClusterDerivation
+  words: readonly Word[]
+  primary: Word | undefined
+  stages: readonly Stage[]
+  unit: Position['unit']
+}>()
 const { t, locale } = useI18n()
 const format = useFormat()
 const scale = computed(() => scaleOf(props.derivation.lag, props.unit))
-const text = (distance: number | bigint): string => (Number(distance) === 0 ? '0' : lagText(Number(distance), props.unit, locale.value))
+const text = (distance: number | bigint): string =>
+  Number(distance) === 0 ? '0' : lagText(Number(distance), props.unit, locale.value)
 const left = (distance: number | bigint): string => `${scale.value.shareOf(Number(distance)) * 100}%`
-const nameOf = (id: string): string => [...props.derivation.lag, ...props.derivation.positions].find(({ nodeId }) => nodeId === id)?.name ?? id
+const nameOf = (id: string): string =>
+  [...props.derivation.lag, ...props.derivation.positions].find(({ nodeId }) => nodeId === id)?.name ?? id
 
 const waiting = computed(() => {
   const { waitsFor, peers = [] } = props.primary?.group ?? {}
-  if (waitsFor === undefined) return peers.some(({ sync }) => sync === 'async') && peers.every(({ sync }) => sync === 'async') ? t('standbys.noWait') : ''
-  return waitsFor.among.length === 0 ? t('standbys.waitsInVain') : t('standbys.waits', { count: waitsFor.count, names: waitsFor.among.map(nameOf).join(', ') })
+  if (waitsFor === undefined)
+    return peers.some(({ sync }) => sync === 'async') && peers.every(({ sync }) => sync === 'async')
+      ? t('standbys.noWait')
+      : ''
+  return waitsFor.among.length === 0
+    ? t('standbys.waitsInVain')
+    : t('standbys.waits', { count: waitsFor.count, names: waitsFor.among.map(nameOf).join(', ') })
 })
 
 function courseText(lag: FollowerLag): Measured<string> {
   const course = courseOf(lag, props.unit)
   if (course === null) return unknown('not-measured')
-  return course === 'level' ? t('standbys.level') : t(`standbys.course.${course}`, { rate: text(Math.abs(knownOr(lag.trendPerSecond, 0))), eta: format.value.duration(knownOr(lag.etaSeconds, 0) * 1_000) })
+  return course === 'level'
+    ? t('standbys.level')
+    : t(`standbys.course.${course}`, {
+        rate: text(Math.abs(knownOr(lag.trendPerSecond, 0))),
+        eta: format.value.duration(knownOr(lag.etaSeconds, 0) * 1_000),
+      })
 }
 
 function figuresOf(lag: FollowerLag) {
-  const behind = props.stages.map((stage) => ({ stage, distance: behindOf(lag, props.unit)[stage] ?? unknown('not-reported') }))
-  const marks = behind.flatMap(({ stage, distance }) => (isUnknown(distance) ? [] : [{ stage, distance: Number(distance) }]))
+  const behind = props.stages.map((stage) => ({
+    stage,
+    distance: behindOf(lag, props.unit)[stage] ?? unknown('not-reported'),
+  }))
+  const marks = behind.flatMap(({ stage, distance }) =>
+    isUnknown(distance) ? [] : [{ stage, distance: Number(distance) }],
+  )
   return {
     // Of stages at one place, the last says that the others are there too.
-    marks: marks.filter(({ distance }, at) => distance !== marks[at + 1]?.distance), furthest: Math.max(0, ...marks.map(({ distance }) => distance)), course: courseText(lag), isFalling: courseOf(lag, props.unit) === 'falling',
+    marks: marks.filter(({ distance }, at) => distance !== marks[at + 1]?.distance),
+    furthest: Math.max(0, ...marks.map(({ distance }) => distance)),
+    course: courseText(lag),
+    isFalling: courseOf(lag, props.unit) === 'falling',
     cells: behind.map(({ stage, distance }) => ({ stage, value: isUnknown(distance) ? distance : text(distance) })),
-    time: isUnknown(lag.seconds) ? lag.seconds : courseOf(lag, props.unit) === 'level' ? unknown('not-measured') : lag.seconds < 60 ? format.value.milliseconds(lag.seconds * 1_000) : format.value.span(lag.seconds * 1_000),
+    time: isUnknown(lag.seconds)
+      ? lag.seconds
+      : courseOf(lag, props.unit) === 'level'
+        ? unknown('not-measured')
+        : lag.seconds < 60
+          ? format.value.milliseconds(lag.seconds * 1_000)
+          : format.value.span(lag.seconds * 1_000),
   }
 }
 
 const rows = computed(() => {
   const { topology, positions, issues, lag: lags } = props.derivation
-  const members = drawingNodes(topology.nodes.filter(({ id }) => positions.some(({ nodeId }) => nodeId === id)), new Map(), t)
-  const strangers = lags.filter(({ nodeId }) => !members.some(({ id }) => id === nodeId))
-    .map(({ nodeId, name, isSubscriber }) => ({ id: nodeId, name, glyph: 'unknown' as const, roleText: t(isSubscriber ? 'standbys.subscriber' : 'standbys.unasked'), stale: false }))
-  return [...members, ...strangers].map((node, at) => {
-    const group = props.words.find(({ nodeId }) => nodeId === node.id)?.group
-    const lag = lags.find(({ nodeId }) => nodeId === node.id)
-    const trouble = at < members.length ? troubleOf(group, props.primary?.group, issues.some(({ code, nodeId }) => code === 'standby-astray' && nodeId === node.id)) : null
-    const fence = group === undefined || isUnknown(group.fence) ? '' : `${t(sentencePath(`fence.${group.fence.kind}`))} ${fenceText(group.fence)}`
-    const fedBy = lag && lag.by !== props.primary?.nodeId ? t('standbys.notes.fed-by', { name: nameOf(lag.by) }) : null
-    const figures = lag && figuresOf(lag)
-    const last = group === undefined || isUnknown(group.log.last) ? null : positionLabel(group.log.last)
-    return {
-      ...node, trouble, figures, isPrimary: node.id === props.primary?.nodeId,
-      note: trouble === null ? (fedBy ?? (lag?.sync ? t(`standbys.sync.${lag.sync}`) : '')) : t(`standbys.notes.${trouble}`, { fence }),
-      position: last === null || (figures?.marks.length ?? 0) > 0 ? '' : t(group?.role === 'primary' ? 'standbys.newest' : 'standbys.reached', { position: last }),
-    }
-  }).sort((one, other) => Number(other.isPrimary) - Number(one.isPrimary))
+  const members = drawingNodes(
+    topology.nodes.filter(({ id }) => positions.some(({ nodeId }) => nodeId === id)),
+    new Map(),
+    t,
+  )
+  const strangers = lags
+    .filter(({ nodeId }) => !members.some(({ id }) => id === nodeId))
+    .map(({ nodeId, name, isSubscriber }) => ({
+      id: nodeId,
+      name,
+      glyph: 'unknown' as const,
+      roleText: t(isSubscriber ? 'standbys.subscriber' : 'standbys.unasked'),
+      stale: false,
+    }))
+  return [...members, ...strangers]
+    .map((node, at) => {
+      const group = props.words.find(({ nodeId }) => nodeId === node.id)?.group
+      const lag = lags.find(({ nodeId }) => nodeId === node.id)
+      const trouble =
+        at < members.length
+          ? troubleOf(
+              group,
+              props.primary?.group,
+              issues.some(({ code, nodeId }) => code === 'standby-astray' && nodeId === node.id),
+            )
+          : null
+      const fence =
+        group === undefined || isUnknown(group.fence)
+          ? ''
+          : `${t(sentencePath(`fence.${group.fence.kind}`))} ${fenceText(group.fence)}`
+      const fedBy =
+        lag && lag.by !== props.primary?.nodeId ? t('standbys.notes.fed-by', { name: nameOf(lag.by) }) : null
+      const figures = lag && figuresOf(lag)
+      const last = group === undefined || isUnknown(group.log.last) ? null : positionLabel(group.log.last)
+      return {
+        ...node,
+        trouble,
+        figures,
+        isPrimary: node.id === props.primary?.nodeId,
+        note:
+          trouble === null
+            ? (fedBy ?? (lag?.sync ? t(`standbys.sync.${lag.sync}`) : ''))
+            : t(`standbys.notes.${trouble}`, { fence }),
+        position:
+          last === null || (figures?.marks.length ?? 0) > 0
+            ? ''
+            : t(group?.role === 'primary' ? 'standbys.newest' : 'standbys.reached', { position: last }),
+      }
+    })
+    .sort((one, other) => Number(other.isPrimary) - Number(one.isPrimary))
 })
 </script>
 
@@ -74,23 +150,46 @@ const rows = computed(() => {
         <th scope="col" class="who">{{ t('standbys.member') }}</th>
         <th scope="col" class="drawn">
           <span class="visually-hidden">{{ t('standbys.scale') }}</span>
-          <div class="track" aria-hidden="true"><span v-for="tick of scale.ticks" :key="tick" class="at" :style="{ left: left(tick) }">{{ text(tick) }}</span></div>
+          <div class="track" aria-hidden="true">
+            <span v-for="tick of scale.ticks" :key="tick" class="at" :style="{ left: left(tick) }">{{
+              text(tick)
+            }}</span>
+          </div>
         </th>
-        <th v-for="stage of stages" :key="stage" scope="col" class="end"><span class="stage"><StageMark :stage="stage" />{{ t(`standbys.stages.${stage}`) }}</span></th>
-        <th scope="col" class="end">{{ t('standbys.time') }}</th><th scope="col" class="end course">{{ t('standbys.trend') }}</th>
+        <th v-for="stage of stages" :key="stage" scope="col" class="end">
+          <span class="stage"><StageMark :stage="stage" />{{ t(`standbys.stages.${stage}`) }}</span>
+        </th>
+        <th scope="col" class="end">{{ t('standbys.time') }}</th>
+        <th scope="col" class="end course">{{ t('standbys.trend') }}</th>
       </tr>
     </thead>
     <tbody>
       <tr v-for="row of rows" :key="row.id" :class="{ troubled: row.trouble !== null }">
         <th scope="row">
-          <span class="name"><svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="row.glyph" :stale="row.stale" /></svg>{{ row.name }}</span>
+          <span class="name"
+            ><svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true">
+              <GlyphShape :glyph="row.glyph" :stale="row.stale" /></svg
+            >{{ row.name }}</span
+          >
           <small>{{ [row.roleText, row.note].filter(Boolean).join(' · ') }}</small>
         </th>
         <td class="drawn">
           <div class="track">
-            <i v-for="tick of scale.ticks" :key="tick" class="grid" :class="{ edge: tick === 0 }" :style="{ left: left(tick) }" />
+            <i
+              v-for="tick of scale.ticks"
+              :key="tick"
+              class="grid"
+              :class="{ edge: tick === 0 }"
+              :style="{ left: left(tick) }"
+            />
             <i v-if="row.figures" class="reach" :style="{ left: left(row.figures.furthest) }" />
-            <StageMark v-for="{ stage, distance } of row.figures?.marks" :key="stage" class="at" :stage="stage" :style="{ left: left(distance) }" />
+            <StageMark
+              v-for="{ stage, distance } of row.figures?.marks"
+              :key="stage"
+              class="at"
+              :stage="stage"
+              :style="{ left: left(distance) }"
+            />
             <StageMark v-if="row.isPrimary" class="at" stage="applied" :style="{ left: left(0) }" />
             <span v-if="row.position" class="position">{{ row.position }}</span>
           </div>
@@ -98,7 +197,9 @@ const rows = computed(() => {
         <template v-if="row.figures && !row.isPrimary">
           <td v-for="{ stage, value } of row.figures.cells" :key="stage" class="end"><Figure :value="value" /></td>
           <td class="end"><Figure :value="row.figures.time" /></td>
-          <td class="end" :class="row.figures.isFalling ? 'falling' : 'faint'"><Figure :value="row.figures.course" /></td>
+          <td class="end" :class="row.figures.isFalling ? 'falling' : 'faint'">
+            <Figure :value="row.figures.course" />
+          </td>
         </template>
         <td v-else class="end faint" :colspan="stages.length + 2">{{ row.isPrimary ? waiting : '' }}</td>
       </tr>
@@ -107,28 +208,116 @@ const rows = computed(() => {
 </template>
 
 <style scoped>
-table { width: 100%; table-layout: fixed; }
-th, td { padding: var(--space-2) var(--space-3); text-align: start; overflow-wrap: anywhere; }
-tbody tr { border-top: 1px solid var(--line); }
-.who { width: 250px; }
-.end { width: 88px; padding-left: 0; text-align: end; }
-.course { width: 180px; }
-small { display: block; padding-left: 22px; font-weight: var(--weight-normal); }
-.name, .stage { display: inline-flex; align-items: center; gap: 6px; }
-.name { font-weight: var(--weight-strong); }
-.name svg { flex: none; }
-.troubled { background: var(--state-risk-soft); }
-.falling, .troubled small { color: var(--state-risk); }
-.drawn { padding: 0 var(--space-5); }
-.track { position: relative; height: 36px; }
-thead .track { height: 1lh; }
-.track > * { position: absolute; top: 50%; white-space: nowrap; }
-.at { transform: translate(-50%, -50%); }
-.track .grid { top: 0; bottom: 0; border-left: 1px solid var(--line); }
-.track .edge { border-color: var(--line-control); }
-.reach { right: 0; margin-top: -1px; border-top: 2px solid var(--text-3); }
-.troubled .position { background: var(--state-risk-soft); }
-.position { right: var(--space-3); background: var(--surface-2); transform: translateY(-50%); font-size: var(--text-s); font-variant-numeric: tabular-nums; }
-@media (max-width: 1180px) { .who { width: 170px; } .end { width: 76px; } .course { width: 150px; } }
-@media (max-width: 960px) { .drawn { display: none; } .who, .end { width: auto; } td :deep(.figure) { white-space: normal; } }
+table {
+  width: 100%;
+  table-layout: fixed;
+}
+th,
+td {
+  padding: var(--space-2) var(--space-3);
+  text-align: start;
+  overflow-wrap: anywhere;
+}
+tbody tr {
+  border-top: 1px solid var(--line);
+}
+.who {
+  width: 250px;
+}
+.end {
+  width: 88px;
+  padding-left: 0;
+  text-align: end;
+}
+.course {
+  width: 180px;
+}
+small {
+  display: block;
+  padding-left: 22px;
+  font-weight: var(--weight-normal);
+}
+.name,
+.stage {
+  display: inline-flex;
+  align-items: center;
+  gap: 6px;
+}
+.name {
+  font-weight: var(--weight-strong);
+}
+.name svg {
+  flex: none;
+}
+.troubled {
+  background: var(--state-risk-soft);
+}
+.falling,
+.troubled small {
+  color: var(--state-risk);
+}
+.drawn {
+  padding: 0 var(--space-5);
+}
+.track {
+  position: relative;
+  height: 36px;
+}
+thead .track {
+  height: 1lh;
+}
+.track > * {
+  position: absolute;
+  top: 50%;
+  white-space: nowrap;
+}
+.at {
+  transform: translate(-50%, -50%);
+}
+.track .grid {
+  top: 0;
+  bottom: 0;
+  border-left: 1px solid var(--line);
+}
+.track .edge {
+  border-color: var(--line-control);
+}
+.reach {
+  right: 0;
+  margin-top: -1px;
+  border-top: 2px solid var(--text-3);
+}
+.troubled .position {
+  background: var(--state-risk-soft);
+}
+.position {
+  right: var(--space-3);
+  background: var(--surface-2);
+  transform: translateY(-50%);
+  font-size: var(--text-s);
+  font-variant-numeric: tabular-nums;
+}
+@media (max-width: 1180px) {
+  .who {
+    width: 170px;
+  }
+  .end {
+    width: 76px;
+  }
+  .course {
+    width: 150px;
+  }
+}
+@media (max-width: 960px) {
+  .drawn {
+    display: none;
+  }
+  .who,
+  .end {
+    width: auto;
+  }
+  td :deep(.figure) {
+    white-space: normal;
+  }
+}
 </style>

@@ -21,15 +21,33 @@ const time = useTime()
 const derivation = useDerivation(() => props.clusterId)
 const { moment } = useClusterMoment(() => props.clusterId)
 const range = computed(() => props.charts.range)
-const { series } = useSeries(props.clusterId, computed(() => ['updates-on-one-disk' as const]), range)
+const { series } = useSeries(
+  props.clusterId,
+  computed(() => ['updates-on-one-disk' as const]),
+  range,
+)
 const { marks } = useMarks(props.clusterId, range)
 
 const store = computed(() => derivation.value?.store)
-const nodes = useSteady(() => drawingNodes(derivation.value?.topology.nodes.filter(({ voter }) => voter) ?? [], new Map(), t))
+const nodes = useSteady(() =>
+  drawingNodes(derivation.value?.topology.nodes.filter(({ voter }) => voter) ?? [], new Map(), t),
+)
 const nameOf = (id: string): string => nodes.value.find((node) => node.id === id)?.name ?? id
-const lines = computed(() => nodes.value.flatMap(({ id, name }, at) =>
-  (series.value ?? []).filter(({ key }) => key.nodeId === id).map((each) => ({ id, label: t('pairs.onlyOn', { name }), colour: at + 1, points: peaksOf(each) }))))
-const peak = computed(() => lines.value.flatMap(({ id, points }) => points.filter(({ x, y }) => y > 0 && x <= time.atMs).map((point) => ({ id, ...point }))).sort((one, other) => other.y - one.y)[0])
+const lines = computed(() =>
+  nodes.value.flatMap(({ id, name }, at) =>
+    (series.value ?? [])
+      .filter(({ key }) => key.nodeId === id)
+      .map((each) => ({ id, label: t('pairs.onlyOn', { name }), colour: at + 1, points: peaksOf(each) })),
+  ),
+)
+const peak = computed(
+  () =>
+    lines.value
+      .flatMap(({ id, points }) =>
+        points.filter(({ x, y }) => y > 0 && x <= time.atMs).map((point) => ({ id, ...point })),
+      )
+      .sort((one, other) => other.y - one.y)[0],
+)
 </script>
 
 <template>
@@ -43,27 +61,51 @@ const peak = computed(() => lines.value.flatMap(({ id, points }) => points.filte
         <div class="column">
           <div class="chart">
             <TimeChart
-              :label="t('pairs.costNote')" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="time.viewMs" :marks="marks" :ceiling-at-least="CEILING_MIN.entries"
-              :format-value="(value) => lagText(value, 'entries', locale)" :no-value-text="t('page.noValue')" @seek="time.goTo"
+              :label="t('pairs.costNote')"
+              :series="lines"
+              :from-ms="range.fromMs"
+              :to-ms="range.toMs"
+              :locale="locale"
+              :moment-ms="time.viewMs"
+              :marks="marks"
+              :ceiling-at-least="CEILING_MIN.entries"
+              :format-value="(value) => lagText(value, 'entries', locale)"
+              :no-value-text="t('page.noValue')"
+              @seek="time.goTo"
             />
           </div>
-          <p v-if="peak" class="faint">{{ t('pairs.peak', { amount: format.number(peak.y), name: nameOf(peak.id), at: format.when(peak.x) }) }}</p>
+          <p v-if="peak" class="faint">
+            {{ t('pairs.peak', { amount: format.number(peak.y), name: nameOf(peak.id), at: format.when(peak.x) }) }}
+          </p>
         </div>
       </Panel>
       <Panel :heading="t('pairs.oneDisk')" flush>
         <table>
-          <thead><tr><th scope="col">{{ t('pairs.diskOf') }}</th><th scope="col" class="end">{{ t('pairs.updates') }}</th><th scope="col" class="end">{{ t('pairs.oldest') }}</th></tr></thead>
+          <thead>
+            <tr>
+              <th scope="col">{{ t('pairs.diskOf') }}</th>
+              <th scope="col" class="end">{{ t('pairs.updates') }}</th>
+              <th scope="col" class="end">{{ t('pairs.oldest') }}</th>
+            </tr>
+          </thead>
           <tbody>
             <tr v-for="{ nodeId, updates, oldestForMs } of store.onOneDisk" :key="nodeId">
               <th scope="row">{{ nameOf(nodeId) }}</th>
               <td class="end"><Figure :value="updates" /></td>
-              <td class="end"><Figure v-if="updates !== 0" :value="isUnknown(oldestForMs) ? oldestForMs : format.span(oldestForMs)" /></td>
+              <td class="end">
+                <Figure v-if="updates !== 0" :value="isUnknown(oldestForMs) ? oldestForMs : format.span(oldestForMs)" />
+              </td>
             </tr>
           </tbody>
         </table>
         <div class="notes">
           <p>{{ store.write > 1 ? t('pairs.safe', { write: store.write }) : t('pairs.unsafe') }}</p>
-          <Notice v-if="store.heldUp" severity="warning" :title="t('pairs.heldUp', { names: store.heldUp.by.map(nameOf).join(', ') })">{{ t('pairs.heldUpText', { amount: format.number(store.heldUp.updates) }) }}</Notice>
+          <Notice
+            v-if="store.heldUp"
+            severity="warning"
+            :title="t('pairs.heldUp', { names: store.heldUp.by.map(nameOf).join(', ') })"
+            >{{ t('pairs.heldUpText', { amount: format.number(store.heldUp.updates) }) }}</Notice
+          >
         </div>
       </Panel>
     </div>
@@ -72,8 +114,23 @@ const peak = computed(() => lines.value.flatMap(({ id, points }) => points.filte
 
 <style scoped src="./view.css" />
 <style scoped>
-table { width: 100%; table-layout: fixed; }
-th, td { padding: var(--space-2) var(--space-3); text-align: start; border-bottom: 1px solid var(--line); }
-.end { text-align: end; }
-.notes { display: grid; gap: var(--space-3); padding: var(--space-3); color: var(--text-2); }
+table {
+  width: 100%;
+  table-layout: fixed;
+}
+th,
+td {
+  padding: var(--space-2) var(--space-3);
+  text-align: start;
+  border-bottom: 1px solid var(--line);
+}
+.end {
+  text-align: end;
+}
+.notes {
+  display: grid;
+  gap: var(--space-3);
+  padding: var(--space-3);
+  color: var(--text-2);
+}
 </style>

@@ -10,7 +10,11 @@ import FenceChip from '../../composables/fence/FenceChip.vue'
 import { Panel } from '../../ui'
 import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 
-const props = defineProps<{ configuration: ConfigurationDerivation; derivation: ClusterDerivation; events: readonly RecordedEvent[] }>()
+const props = defineProps<{
+  configuration: ConfigurationDerivation
+  derivation: ClusterDerivation
+  events: readonly RecordedEvent[]
+}>()
 const lit = defineModel<string | null>('lit', { required: true })
 const CHANGES_SHOWN_MAX = 6
 /** The first member tells of a configuration a moment before the others do. */
@@ -22,29 +26,78 @@ const time = useTime()
 const voters = computed(() => drawingNodes(props.configuration.group?.nodes ?? [], new Map(), t))
 const margins = computed(() => {
   const { members, group } = props.configuration
-  const ofMembers = { id: 'members', rule: t('route.belongs.holders', { count: members.length }, members.length), canLose: props.derivation.margin.answering - 1 }
-  return [ofMembers, ...(group ? [{ id: 'configuration-group', rule: t('route.belongs.votes', { ...group.margin }), canLose: group.margin.canLose }] : [])]
+  const ofMembers = {
+    id: 'members',
+    rule: t('route.belongs.holders', { count: members.length }, members.length),
+    canLose: props.derivation.margin.answering - 1,
+  }
+  return [
+    ofMembers,
+    ...(group
+      ? [
+          {
+            id: 'configuration-group',
+            rule: t('route.belongs.votes', { ...group.margin }),
+            canLose: group.margin.canLose,
+          },
+        ]
+      : []),
+  ]
 })
-const changes = computed(() => props.events.filter(({ sentence, atMs }) => sentence.key === 'event.configuration' && atMs <= (time.viewMs ?? Infinity)).slice(-CHANGES_SHOWN_MAX).reverse())
+const changes = computed(() =>
+  props.events
+    .filter(({ sentence, atMs }) => sentence.key === 'event.configuration' && atMs <= (time.viewMs ?? Infinity))
+    .slice(-CHANGES_SHOWN_MAX)
+    .reverse(),
+)
 </script>
 
 <template>
   <Panel :heading="t('route.belongs.heading')" flush>
     <template #tools><FenceChip v-if="'value' in derivation.fence" :fence="derivation.fence.value" /></template>
     <dl>
-      <div v-for="{ id, rule, canLose } of margins" :key="id" :class="{ limiting: id === configuration.limitedBy, none: canLose !== null && canLose <= 0 }">
+      <div
+        v-for="{ id, rule, canLose } of margins"
+        :key="id"
+        :class="{ limiting: id === configuration.limitedBy, none: canLose !== null && canLose <= 0 }"
+      >
         <dt>{{ t(`route.belongs.${id}`) }} <small>{{ rule }}</small></dt>
-        <dd>{{ canLose === null ? t('drawing.roles.unknown') : canLose < 0 ? t('route.belongs.lost') : t('route.belongs.canLose', { n: canLose }) }}</dd>
+        <dd>
+          {{
+            canLose === null
+              ? t('drawing.roles.unknown')
+              : canLose < 0
+                ? t('route.belongs.lost')
+                : t('route.belongs.canLose', { n: canLose })
+          }}
+        </dd>
       </div>
     </dl>
     <ul class="voters" :aria-label="t('route.belongs.configuration-group')">
-      <li v-for="node of voters" :key="node.id" :class="{ lit: lit === node.id }" @pointerenter="lit = node.id" @pointerleave="lit = null">
-        <svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="node.glyph" :stale="node.stale" /></svg><b>{{ node.name }}</b> {{ node.roleText }}
+      <li
+        v-for="node of voters"
+        :key="node.id"
+        :class="{ lit: lit === node.id }"
+        @pointerenter="lit = node.id"
+        @pointerleave="lit = null"
+      >
+        <svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true">
+          <GlyphShape :glyph="node.glyph" :stale="node.stale" /></svg
+        ><b>{{ node.name }}</b> {{ node.roleText }}
       </li>
     </ul>
-    <button v-for="{ id, atMs, sentence: { parameters } } of changes" :key="id" type="button" @click="time.goTo(atMs + SPREAD_MS)">
+    <button
+      v-for="{ id, atMs, sentence: { parameters } } of changes"
+      :key="id"
+      type="button"
+      @click="time.goTo(atMs + SPREAD_MS)"
+    >
       <FenceChip bare :fence="{ kind: 'configuration', value: BigInt(parameters['fence'] ?? 0) }" />
-      <span><b>{{ parameters['members'] }}</b> <small>{{ tell({ key: String(parameters['howKey']), parameters }) }}</small></span>
+      <span
+        ><b>{{ parameters['members'] }}</b> <small>{{
+          tell({ key: String(parameters['howKey']), parameters })
+        }}</small></span
+      >
       <time>{{ format.when(atMs) }}</time>
     </button>
     <p v-if="changes.length === 0" class="faint">{{ t('route.belongs.unchanged') }}</p>
@@ -52,15 +105,63 @@ const changes = computed(() => props.events.filter(({ sentence, atMs }) => sente
 </template>
 
 <style scoped>
-dl > div, button, p { display: flex; justify-content: space-between; gap: var(--space-3); width: 100%; padding: var(--space-2) var(--space-3); }
-small { display: block; color: var(--text-2); }
-dd { color: var(--text-2); white-space: nowrap; }
-b, .limiting { font-weight: var(--weight-strong); }
-.limiting dd { color: var(--state-ok); }
-.none dd { color: var(--state-lost); }
-.voters { display: flex; flex-wrap: wrap; padding: var(--space-1) 6px; font-size: var(--text-s); background: var(--surface-1); border-block: 1px solid var(--line); }
-.voters li { display: flex; align-items: center; gap: var(--space-1); padding: var(--space-1) 6px; border-radius: var(--radius-s); }
-button { text-align: start; background: none; border: 0; border-bottom: 1px solid var(--line); outline-offset: -2px; cursor: pointer; }
-button:hover, .lit { background: var(--surface-hover); }
-time { margin-left: auto; font-size: var(--text-s); color: var(--text-2); }
+dl > div,
+button,
+p {
+  display: flex;
+  justify-content: space-between;
+  gap: var(--space-3);
+  width: 100%;
+  padding: var(--space-2) var(--space-3);
+}
+small {
+  display: block;
+  color: var(--text-2);
+}
+dd {
+  color: var(--text-2);
+  white-space: nowrap;
+}
+b,
+.limiting {
+  font-weight: var(--weight-strong);
+}
+.limiting dd {
+  color: var(--state-ok);
+}
+.none dd {
+  color: var(--state-lost);
+}
+.voters {
+  display: flex;
+  flex-wrap: wrap;
+  padding: var(--space-1) 6px;
+  font-size: var(--text-s);
+  background: var(--surface-1);
+  border-block: 1px solid var(--line);
+}
+.voters li {
+  display: flex;
+  align-items: center;
+  gap: var(--space-1);
+  padding: var(--space-1) 6px;
+  border-radius: var(--radius-s);
+}
+button {
+  text-align: start;
+  background: none;
+  border: 0;
+  border-bottom: 1px solid var(--line);
+  outline-offset: -2px;
+  cursor: pointer;
+}
+button:hover,
+.lit {
+  background: var(--surface-hover);
+}
+time {
+  margin-left: auto;
+  font-size: var(--text-s);
+  color: var(--text-2);
+}
 </style>

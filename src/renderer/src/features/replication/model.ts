@@ -7,7 +7,11 @@ import type { TimeRange } from '../../composables/charts/range'
 import { numberFormat } from '../../ui/intl'
 
 export type LagUnit = 'entries' | 'bytes' | 'seconds'
-export const LAG_METRICS: Readonly<Record<LagUnit, Metric>> = { entries: 'lag-entries', bytes: 'lag-bytes', seconds: 'lag-seconds' }
+export const LAG_METRICS: Readonly<Record<LagUnit, Metric>> = {
+  entries: 'lag-entries',
+  bytes: 'lag-bytes',
+  seconds: 'lag-seconds',
+}
 
 /** A scale reaches at least this far, so that noise looks small. */
 export const CEILING_MIN: Readonly<Record<LagUnit, number>> = { entries: 10, bytes: 1024, seconds: 1 }
@@ -25,7 +29,12 @@ export interface PairCharts {
 export const CHARTS_MAX = 6
 
 /** The recorded lag of one follower: a line for each member that reported it, for its words are its own. */
-export function linesOf(series: readonly SeriesPoints[], metric: Metric, followerId: string, reporter: (id: string) => Pick<ChartSeries, 'label' | 'colour'>): readonly ChartSeries[] {
+export function linesOf(
+  series: readonly SeriesPoints[],
+  metric: Metric,
+  followerId: string,
+  reporter: (id: string) => Pick<ChartSeries, 'label' | 'colour'>,
+): readonly ChartSeries[] {
   return series
     .filter((one) => one.key.metric === metric && one.key.peerId === followerId && one.atMs.length > 0)
     .map((one) => ({ id: one.key.nodeId, points: peaksOf(one) }))
@@ -35,11 +44,15 @@ export function linesOf(series: readonly SeriesPoints[], metric: Metric, followe
 
 export type LagStanding = 'level' | 'behind' | 'falling-behind' | 'catching-up' | 'silent' | 'unknown'
 
-/** How a follower stands now. One that has said nothing for `silentAfterMs` is silent, whatever figure is left of it. */
+/**
+ * How a follower stands now. One that has said nothing for `silentAfterMs` is silent, whatever figure is left of it.
+ */
 export function standingOf(lag: FollowerLag, silentAfterMs: number): LagStanding {
   if (!isUnknown(lag.silentForMs) && lag.silentForMs > silentAfterMs) return 'silent'
   if (isUnknown(lag.entries) && isUnknown(lag.bytes) && isUnknown(lag.seconds)) return 'unknown'
-  const none = [lag.entries, lag.bytes].every((value) => isUnknown(value) || value === 0n) && (isUnknown(lag.seconds) || lag.seconds === 0)
+  const none =
+    [lag.entries, lag.bytes].every((value) => isUnknown(value) || value === 0n) &&
+    (isUnknown(lag.seconds) || lag.seconds === 0)
   if (none) return 'level'
   if (!isUnknown(lag.trendPerSecond) && lag.trendPerSecond > TREND_STEADY_PER_SECOND) return 'falling-behind'
   if (!isUnknown(lag.trendPerSecond) && lag.trendPerSecond < -TREND_STEADY_PER_SECOND) return 'catching-up'
@@ -57,9 +70,11 @@ export function currentOf(lag: Pick<FollowerLag, LagUnit>, unit: LagUnit): Measu
 const BYTE_STEPS = ['B', 'KiB', 'MiB', 'GiB', 'TiB'] as const
 
 export function lagText(value: number, unit: LagUnit, locale: string): string {
-  const number = (amount: number, digits: number): string => numberFormat(locale, { maximumFractionDigits: digits }).format(amount)
+  const number = (amount: number, digits: number): string =>
+    numberFormat(locale, { maximumFractionDigits: digits }).format(amount)
   if (unit === 'entries') return number(value, value < 10 && value % 1 !== 0 ? 1 : 0)
-  if (unit === 'seconds') return value < 1 && value > 0 ? `${number(value * 1000, 0)} ms` : `${number(value, value < 10 ? 1 : 0)} s`
+  if (unit === 'seconds')
+    return value < 1 && value > 0 ? `${number(value * 1000, 0)} ms` : `${number(value, value < 10 ? 1 : 0)} s`
   const step = value < 1 ? 0 : Math.min(BYTE_STEPS.length - 1, Math.floor(Math.log2(value) / 10))
   return `${number(value / 1024 ** step, step === 0 ? 0 : 1)} ${BYTE_STEPS[step] ?? 'B'}`
 }
@@ -71,9 +86,16 @@ export function chartedOf(followerIds: readonly string[], chosen: ReadonlySet<st
 
 /** Everyone there is a word about, now or recorded, in one order that does not change with the leader. */
 export function followersOf(
-  members: readonly { readonly id: string; readonly name: string }[], lag: readonly FollowerLag[], series: readonly SeriesPoints[],
+  members: readonly { readonly id: string; readonly name: string }[],
+  lag: readonly FollowerLag[],
+  series: readonly SeriesPoints[],
 ): readonly { readonly id: string; readonly name: string }[] {
-  const spoken = new Set([...lag.map((one) => one.nodeId), ...series.flatMap((one) => (one.key.peerId === undefined ? [] : [one.key.peerId]))])
-  const strangers = [...spoken].filter((id) => !members.some((member) => member.id === id)).map((id) => ({ id, name: lag.find((one) => one.nodeId === id)?.name ?? id }))
+  const spoken = new Set([
+    ...lag.map((one) => one.nodeId),
+    ...series.flatMap((one) => (one.key.peerId === undefined ? [] : [one.key.peerId])),
+  ])
+  const strangers = [...spoken]
+    .filter((id) => !members.some((member) => member.id === id))
+    .map((id) => ({ id, name: lag.find((one) => one.nodeId === id)?.name ?? id }))
   return [...members.filter((member) => spoken.has(member.id)), ...strangers]
 }

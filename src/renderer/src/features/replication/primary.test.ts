@@ -5,7 +5,20 @@ import { courseOf, scaleOf, stagesOf } from './primary'
 
 const NONE = unknown('not-reported')
 const lag = (bytes: bigint, more: Partial<FollowerLag> = {}): FollowerLag => ({
-  nodeId: 'n2', name: 'n2', by: 'n1', atMs: 0, stage: 'applied', basis: 'leader-progress', entries: NONE, bytes, seconds: NONE, silentForMs: NONE, trendPerSecond: NONE, etaSeconds: NONE, flow: NONE, ...more,
+  nodeId: 'n2',
+  name: 'n2',
+  by: 'n1',
+  atMs: 0,
+  stage: 'applied',
+  basis: 'leader-progress',
+  entries: NONE,
+  bytes,
+  seconds: NONE,
+  silentForMs: NONE,
+  trendPerSecond: NONE,
+  etaSeconds: NONE,
+  flow: NONE,
+  ...more,
 })
 
 it('puts the newest write at the right edge, and grows the scale only for a lag that does not fit', () => {
@@ -21,6 +34,14 @@ it('has a column for each stage that the engine tells', () => {
 })
 
 it('forecasts only where the trend holds', () => {
-  const course = (bytes: bigint, trendPerSecond: FollowerLag['trendPerSecond']) => courseOf(lag(bytes, { trendPerSecond }), 'bytes')
-  expect([course(0n, NONE), course(10n ** 9n, NONE), course(900n, -500), course(10n ** 9n, -10), course(10n ** 9n, -1e6), course(10n ** 9n, 1e6)]).toEqual(['level', null, 'steady', 'steady', 'gaining', 'falling'])
+  const course = (bytes: bigint, trendPerSecond: FollowerLag['trendPerSecond']) =>
+    courseOf(lag(bytes, { trendPerSecond }), 'bytes')
+  expect([
+    course(0n, NONE),
+    course(10n ** 9n, NONE),
+    course(900n, -500),
+    course(10n ** 9n, -10),
+    course(10n ** 9n, -1e6),
+    course(10n ** 9n, 1e6),
+  ]).toEqual(['level', null, 'steady', 'steady', 'gaining', 'falling'])
 })

@@ -1,5 +1,14 @@
 /** From what a primary and its standbys say to the rows of their page. Pure. */
-import { isUnknown, knownOr, STAGES, type GroupObservation, type Measured, type NodeObservation, type Position, type Stage } from '../../../../core/observation'
+import {
+  isUnknown,
+  knownOr,
+  STAGES,
+  type GroupObservation,
+  type Measured,
+  type NodeObservation,
+  type Position,
+  type Stage,
+} from '../../../../core/observation'
 import { leaderOf, type ClusterDerivation, type FollowerLag } from '../../../../core/observe'
 
 type Unit = Position['unit']
@@ -20,27 +29,35 @@ export interface Word {
 }
 
 /** What the members of the group that is shown say of it. */
-export const wordsOf = ({ positions }: ClusterDerivation, observations: readonly NodeObservation[]): Word[] => positions.flatMap(({ nodeId, name }) => {
-  const group = observations.find((each) => each.nodeId === nodeId)?.groups.find(({ rule }) => rule === 'primary')
-  return group === undefined ? [] : [{ nodeId, name, group }]
-})
+export const wordsOf = ({ positions }: ClusterDerivation, observations: readonly NodeObservation[]): Word[] =>
+  positions.flatMap(({ nodeId, name }) => {
+    const group = observations.find((each) => each.nodeId === nodeId)?.groups.find(({ rule }) => rule === 'primary')
+    return group === undefined ? [] : [{ nodeId, name, group }]
+  })
 
 /** Null if the group is no primary with standbys. */
 export function logUnitOf(derivation: ClusterDerivation, observations: readonly NodeObservation[]): Unit | null {
   const words = derivation.configuration ? [] : wordsOf(derivation, observations)
-  const positions = words.flatMap(({ group: { log } }) => [log.last, log.applied].flatMap((position) => (isUnknown(position) ? [] : [position])))
+  const positions = words.flatMap(({ group: { log } }) =>
+    [log.last, log.applied].flatMap((position) => (isUnknown(position) ? [] : [position])),
+  )
   return words.length === 0 ? null : (positions[0]?.unit ?? 'bytes')
 }
 
 /** The one that others follow, also while its commits wait. */
 export function primaryOf(derivation: ClusterDerivation, words: readonly Word[]): Word | undefined {
-  const primaries = words.filter(({ nodeId, group }) => group.role === 'primary' && !derivation.topology.nodes.some(({ id, isDeposed }) => id === nodeId && isDeposed))
+  const primaries = words.filter(
+    ({ nodeId, group }) =>
+      group.role === 'primary' && !derivation.topology.nodes.some(({ id, isDeposed }) => id === nodeId && isDeposed),
+  )
   return primaries.find(({ nodeId }) => nodeId === leaderOf(derivation)) ?? primaries[0]
 }
 
-export const behindOf = (lag: FollowerLag, unit: Unit): Partial<Record<Stage, Measured<bigint>>> => lag.behind ?? { [lag.stage]: lag[unit] }
+export const behindOf = (lag: FollowerLag, unit: Unit): Partial<Record<Stage, Measured<bigint>>> =>
+  lag.behind ?? { [lag.stage]: lag[unit] }
 
-export const stagesOf = (lags: readonly FollowerLag[], unit: Unit): Stage[] => STAGES.filter((stage) => lags.some((lag) => stage in behindOf(lag, unit)))
+export const stagesOf = (lags: readonly FollowerLag[], unit: Unit): Stage[] =>
+  STAGES.filter((stage) => lags.some((lag) => stage in behindOf(lag, unit)))
 
 export interface Scale {
   /** The distances that have a grid line, the largest first. */
@@ -51,9 +68,15 @@ export interface Scale {
 
 export function scaleOf(lags: readonly FollowerLag[], unit: Unit): Scale {
   const stepsTo = (distance: number): number => Math.log1p(distance) / Math.log(STEP[unit])
-  const longest = Math.max(0, ...lags.flatMap((lag) => Object.values(behindOf(lag, unit)).map((distance) => Number(knownOr(distance, 0n)))))
+  const longest = Math.max(
+    0,
+    ...lags.flatMap((lag) => Object.values(behindOf(lag, unit)).map((distance) => Number(knownOr(distance, 0n)))),
+  )
   const steps = Math.max(STEPS_MIN, Math.ceil(stepsTo(longest)))
-  return { ticks: [...Array.from({ length: steps }, (_, at) => STEP[unit] ** (steps - at)), 0], shareOf: (distance) => Math.max(0, 1 - stepsTo(distance) / steps) }
+  return {
+    ticks: [...Array.from({ length: steps }, (_, at) => STEP[unit] ** (steps - at)), 0],
+    shareOf: (distance) => Math.max(0, 1 - stepsTo(distance) / steps),
+  }
 }
 
 /** Null if the trend is not known. */
@@ -66,10 +89,16 @@ export function courseOf(lag: FollowerLag, unit: Unit): 'level' | 'steady' | 'fa
 }
 
 /** What keeps a member from following; null if nothing does. `group` is missing if it does not answer. */
-export function troubleOf(group: GroupObservation | undefined, primary: GroupObservation | undefined, isAstray: boolean): 'silent' | 'rival' | 'left-behind' | 'detached' | null {
+export function troubleOf(
+  group: GroupObservation | undefined,
+  primary: GroupObservation | undefined,
+  isAstray: boolean,
+): 'silent' | 'rival' | 'left-behind' | 'detached' | null {
   if (group === undefined) return 'silent'
   if (primary === undefined || group === primary) return null
   if (group.role === 'primary') return 'rival'
   if (!isAstray && group.leaderId !== null) return null
-  return !isUnknown(group.fence) && !isUnknown(primary.fence) && group.fence.value < primary.fence.value ? 'left-behind' : 'detached'
+  return !isUnknown(group.fence) && !isUnknown(primary.fence) && group.fence.value < primary.fence.value
+    ? 'left-behind'
+    : 'detached'
 }

@@ -21,11 +21,19 @@ export function seatOf(route: Route, at: number, count: number): Seat {
   return { member: `${row} / ${pointsLeft ? 1 : 5}`, link: `${row} / ${pointsLeft ? 2 : 4}`, pointsLeft }
 }
 
-/** The median over the last minute that has values, up to `atMs`, and when that minute ended; null if nothing was measured by then. */
-export function usualOf(series: SeriesPoints | undefined, atMs: number): { readonly value: number; readonly atMs: number } | null {
+/**
+ * The median over the last minute that has values, up to `atMs`, and when that minute ended; null if nothing was
+ * measured by then.
+ */
+export function usualOf(
+  series: SeriesPoints | undefined,
+  atMs: number,
+): { readonly value: number; readonly atMs: number } | null {
   const endMs = series?.atMs.findLast((each) => each <= atMs)
   if (series === undefined || endMs === undefined) return null
-  const values = series.atMs.flatMap((each, i) => (each <= endMs && each > endMs - USUAL_WITHIN_MS ? (series.last[i] ?? []) : [])).sort((one, other) => one - other)
+  const values = series.atMs
+    .flatMap((each, i) => (each <= endMs && each > endMs - USUAL_WITHIN_MS ? (series.last[i] ?? []) : []))
+    .sort((one, other) => one - other)
   return { value: values[values.length >> 1] ?? 0, atMs: endMs }
 }
 
@@ -43,7 +51,10 @@ export interface Leg extends Pick<Hop, 'id' | 'name'> {
   readonly flushMs: number
 }
 
-/** In a chain each member begins when the one before it is done; in a star all begin at once. Empty if a part is not measured. */
+/**
+ * In a chain each member begins when the one before it is done; in a star all begin at once. Empty if a part is not
+ * measured.
+ */
 export function legsOf(route: Route, hops: readonly Hop[]): readonly Leg[] {
   const legs: Leg[] = []
   let sentAtMs = 0
@@ -58,5 +69,7 @@ export function legsOf(route: Route, hops: readonly Hop[]): readonly Leg[] {
 /** The member whose disk every write waits for; null if none stands out. */
 export function pacerOf(legs: readonly Leg[]): (Leg & { readonly othersMs: number }) | null {
   const [slowest, next] = legs.toSorted((one, other) => other.flushMs - one.flushMs)
-  return slowest && next && slowest.flushMs >= Math.max(next.flushMs * PACE.times, next.flushMs + PACE.longerMs) ? { ...slowest, othersMs: next.flushMs } : null
+  return slowest && next && slowest.flushMs >= Math.max(next.flushMs * PACE.times, next.flushMs + PACE.longerMs)
+    ? { ...slowest, othersMs: next.flushMs }
+    : null
 }

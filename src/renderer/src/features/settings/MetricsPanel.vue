@@ -14,7 +14,9 @@ const client = useConsole()
 const system = useSystem()
 const toasts = useToasts()
 const tellFailure = useFailure()
-const access = useRequest((signal, renews: boolean) => client.call(renews ? 'metrics.renewToken' : 'metrics.access', {}, { signal }))
+const access = useRequest((signal, renews: boolean) =>
+  client.call(renews ? 'metrics.renewToken' : 'metrics.access', {}, { signal }),
+)
 void access.run(false)
 
 const wanted = computed(() => system.settings.metrics)
@@ -24,11 +26,22 @@ async function set(metrics: Settings['metrics']): Promise<void> {
   if (result.ok) await access.run(false)
   else toasts.fail(t('settings.saveFailed'), result.error)
 }
-const isOpen = computed({ get: () => wanted.value !== null, set: (opens) => void set(opens ? { host: METRICS_HOSTS[0], port: METRICS_PORT_USUAL } : null) })
-const host = computed({ get: () => wanted.value?.host ?? METRICS_HOSTS[0], set: (next) => void (wanted.value && set({ ...wanted.value, host: next })) })
-const port = computed({ get: () => wanted.value?.port ?? METRICS_PORT_USUAL, set: (next) => void (wanted.value && set({ ...wanted.value, port: next })) })
+const isOpen = computed({
+  get: () => wanted.value !== null,
+  set: (opens) => void set(opens ? { host: METRICS_HOSTS[0], port: METRICS_PORT_USUAL } : null),
+})
+const host = computed({
+  get: () => wanted.value?.host ?? METRICS_HOSTS[0],
+  set: (next) => void (wanted.value && set({ ...wanted.value, host: next })),
+})
+const port = computed({
+  get: () => wanted.value?.port ?? METRICS_PORT_USUAL,
+  set: (next) => void (wanted.value && set({ ...wanted.value, port: next })),
+})
 /** `quorate serve` has the metrics on the port of its page. */
-const address = computed(() => access.value.value && (access.value.value.address ?? (isServed.value ? location.host : null)))
+const address = computed(
+  () => access.value.value && (access.value.value.address ?? (isServed.value ? location.host : null)),
+)
 const failure = computed(() => access.failure.value ?? access.value.value?.failure)
 const isRenewing = ref(false)
 async function renew(): Promise<void> {
@@ -40,29 +53,68 @@ async function renew(): Promise<void> {
 <template>
   <Panel :heading="t('metrics.title')">
     <div class="fields">
-      <Field inline :label="t('metrics.open')" :hint="t(isServed ? 'metrics.openHintServed' : 'metrics.openHint')"><Switch v-model="isOpen" /></Field>
+      <Field inline :label="t('metrics.open')" :hint="t(isServed ? 'metrics.openHintServed' : 'metrics.openHint')"
+        ><Switch v-model="isOpen"
+      /></Field>
       <template v-if="wanted">
-        <Field inline :label="t('metrics.port')"><NumberInput v-model="port" ungrouped class="narrow" :min="PORT_MIN" :max="PORT_MAX" /></Field>
+        <Field inline :label="t('metrics.port')"
+          ><NumberInput v-model="port" ungrouped class="narrow" :min="PORT_MIN" :max="PORT_MAX"
+        /></Field>
         <Field inline :label="t('metrics.host')" :hint="host === METRICS_HOSTS[0] ? '' : t('metrics.hostHint')">
-          <Select v-model="host" class="narrow" :options="METRICS_HOSTS.map((value, at) => ({ value, text: t(at === 0 ? 'metrics.thisMachine' : 'metrics.allNetworks') }))" />
+          <Select
+            v-model="host"
+            class="narrow"
+            :options="
+              METRICS_HOSTS.map((value, at) => ({
+                value,
+                text: t(at === 0 ? 'metrics.thisMachine' : 'metrics.allNetworks'),
+              }))
+            "
+          />
         </Field>
       </template>
       <FailureNotice v-if="failure" :words="tellFailure(failure)" :title="t('metrics.failed')" />
       <template v-if="address">
         <pre class="mono">{{ scrapeConfiguration(address, HIDDEN_TOKEN) }}</pre>
         <div class="actions">
-          <CopyButton :text="scrapeConfiguration(address, access.value.value?.token ?? '')" :label="t('metrics.copy')" />
+          <CopyButton
+            :text="scrapeConfiguration(address, access.value.value?.token ?? '')"
+            :label="t('metrics.copy')"
+          />
           <Button size="s" @press="isRenewing = true">{{ t('metrics.renew') }}</Button>
         </div>
       </template>
     </div>
-    <ConfirmDialog v-model:open="isRenewing" :title="t('metrics.renewTitle')" :description="t('metrics.renewText')" :confirm="t('metrics.renew')" :busy="access.busy.value" @confirm="renew" />
+    <ConfirmDialog
+      v-model:open="isRenewing"
+      :title="t('metrics.renewTitle')"
+      :description="t('metrics.renewText')"
+      :confirm="t('metrics.renew')"
+      :busy="access.busy.value"
+      @confirm="renew"
+    />
   </Panel>
 </template>
 
 <style scoped>
-.fields { display: grid; gap: var(--space-4); }
-.narrow { width: 150px; }
-pre { margin: 0; padding: var(--space-3); white-space: pre-wrap; overflow-wrap: anywhere; background: var(--surface-2); border-radius: var(--radius-s); }
-.actions { display: flex; flex-wrap: wrap; gap: var(--space-2); }
+.fields {
+  display: grid;
+  gap: var(--space-4);
+}
+.narrow {
+  width: 150px;
+}
+pre {
+  margin: 0;
+  padding: var(--space-3);
+  white-space: pre-wrap;
+  overflow-wrap: anywhere;
+  background: var(--surface-2);
+  border-radius: var(--radius-s);
+}
+.actions {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-2);
+}
 </style>

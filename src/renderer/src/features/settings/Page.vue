@@ -21,7 +21,12 @@ async function set(part: Partial<Settings>): Promise<void> {
   if (!result.ok) toasts.fail(t('settings.saveFailed'), result.error)
 }
 const setting = <Key extends keyof Settings>(key: Key) =>
-  computed({ get: () => system.settings[key], set: (value: Settings[Key] | null) => { if (value !== null) void set({ [key]: value }) } })
+  computed({
+    get: () => system.settings[key],
+    set: (value: Settings[Key] | null) => {
+      if (value !== null) void set({ [key]: value })
+    },
+  })
 const theme = setting('theme')
 const language = setting('language')
 const retention = setting('retentionDays')
@@ -38,19 +43,37 @@ const status = computed(() => system.status)
     <h1>{{ t('settings.title') }}</h1>
     <Panel :heading="t('settings.appearance')">
       <div class="fields">
-        <div class="line"><span class="label">{{ t('settings.theme') }}</span><Segmented v-model="theme" :label="t('settings.theme')" :options="THEMES.map((value) => ({ value, text: t(`settings.themes.${value}`) }))" /></div>
-        <Field inline :label="t('settings.language')"><Select v-model="language" class="select" :options="LANGUAGES.map((value) => ({ value, text: t(`settings.languages.${value}`) }))" /></Field>
+        <div class="line">
+          <span class="label">{{ t('settings.theme') }}</span
+          ><Segmented
+            v-model="theme"
+            :label="t('settings.theme')"
+            :options="THEMES.map((value) => ({ value, text: t(`settings.themes.${value}`) }))"
+          />
+        </div>
+        <Field inline :label="t('settings.language')"
+          ><Select
+            v-model="language"
+            class="select"
+            :options="LANGUAGES.map((value) => ({ value, text: t(`settings.languages.${value}`) }))"
+        /></Field>
       </div>
     </Panel>
     <Panel :heading="t('settings.recording')">
       <div class="fields">
-        <Field inline :label="t('settings.retention')" :hint="t('settings.retentionHint')"><NumberInput v-model="retention" class="number" :min="1" :max="730" :unit="t('settings.days')" /></Field>
-        <Field inline :label="t('settings.poll')" :hint="t('settings.pollHint')"><NumberInput v-model="poll" class="number" :min="200" :max="60000" :step="100" :unit="t('ui.units.ms')" /></Field>
+        <Field inline :label="t('settings.retention')" :hint="t('settings.retentionHint')"
+          ><NumberInput v-model="retention" class="number" :min="1" :max="730" :unit="t('settings.days')"
+        /></Field>
+        <Field inline :label="t('settings.poll')" :hint="t('settings.pollHint')"
+          ><NumberInput v-model="poll" class="number" :min="200" :max="60000" :step="100" :unit="t('ui.units.ms')"
+        /></Field>
       </div>
     </Panel>
     <Panel :heading="t('settings.behaviour')">
       <div class="fields">
-        <Field inline :label="t('settings.notifications')" :hint="t('settings.notificationsHint')"><Switch v-model="notifications" /></Field>
+        <Field inline :label="t('settings.notifications')" :hint="t('settings.notificationsHint')"
+          ><Switch v-model="notifications"
+        /></Field>
         <BrowserPermission />
         <Field inline :label="t('settings.resume')" :hint="t('settings.resumeHint')"><Switch v-model="resume" /></Field>
       </div>
@@ -58,32 +81,82 @@ const status = computed(() => system.status)
     <MetricsPanel />
     <Panel :heading="t('settings.sources')">
       <div class="fields">
-        <TextSetting v-model="updatesUrl" :label="t('settings.updatesUrl.label')" :hint="t('settings.updatesUrl.hint')" :rule="t('settings.updatesUrl.rule')" :pattern="UPDATES_URL" />
-        <TextSetting v-model="nodeFile" :label="t('settings.nodeFile.label')" :hint="t('settings.nodeFile.hint')" :rule="t('settings.nodeFile.rule')" :pattern="NODE_FILE" />
+        <TextSetting
+          v-model="updatesUrl"
+          :label="t('settings.updatesUrl.label')"
+          :hint="t('settings.updatesUrl.hint')"
+          :rule="t('settings.updatesUrl.rule')"
+          :pattern="UPDATES_URL"
+        />
+        <TextSetting
+          v-model="nodeFile"
+          :label="t('settings.nodeFile.label')"
+          :hint="t('settings.nodeFile.hint')"
+          :rule="t('settings.nodeFile.rule')"
+          :pattern="NODE_FILE"
+        />
       </div>
     </Panel>
     <Panel :heading="t('settings.about')">
       <LoadingState v-if="!status" :rows="3" />
       <dl v-else class="about">
-        <dt>{{ t('settings.version') }}</dt><dd>Quorate {{ status.version }} · {{ t('settings.licence') }}</dd>
-        <dt>{{ t('settings.transport') }}</dt><dd>{{ t(`settings.transports.${status.transport}`) }}</dd>
-        <dt>{{ t('settings.data') }}</dt><dd class="mono">{{ status.dataDirectory }} <CopyButton bare :text="status.dataDirectory" :label="t('member.copy', { what: t('settings.data') })" /></dd>
-        <dt>{{ t('settings.history') }}</dt><dd>{{ status.databaseBytes === null ? t('settings.noHistory') : format.bytes(status.databaseBytes) }}</dd>
-        <dt>{{ t('settings.secretStore') }}</dt><dd>{{ t(`settings.secretStores.${status.secretStore}`) }}</dd>
-        <dt>{{ t('settings.running') }}</dt><dd><AgeText :at-ms="status.startedAtMs" plain /></dd>
+        <dt>{{ t('settings.version') }}</dt>
+        <dd>Quorate {{ status.version }} · {{ t('settings.licence') }}</dd>
+        <dt>{{ t('settings.transport') }}</dt>
+        <dd>{{ t(`settings.transports.${status.transport}`) }}</dd>
+        <dt>{{ t('settings.data') }}</dt>
+        <dd class="mono">
+          {{ status.dataDirectory }}
+          <CopyButton bare :text="status.dataDirectory" :label="t('member.copy', { what: t('settings.data') })" />
+        </dd>
+        <dt>{{ t('settings.history') }}</dt>
+        <dd>{{ status.databaseBytes === null ? t('settings.noHistory') : format.bytes(status.databaseBytes) }}</dd>
+        <dt>{{ t('settings.secretStore') }}</dt>
+        <dd>{{ t(`settings.secretStores.${status.secretStore}`) }}</dd>
+        <dt>{{ t('settings.running') }}</dt>
+        <dd><AgeText :at-ms="status.startedAtMs" plain /></dd>
       </dl>
     </Panel>
   </div>
 </template>
 
 <style scoped>
-.settings { display: grid; gap: var(--space-4); max-width: 720px; margin: 0 auto; padding: var(--space-4); }
-.fields { display: grid; gap: var(--space-4); }
-.line { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; gap: var(--space-2) var(--space-4); }
-.label { font-weight: var(--weight-medium); }
-.select { width: 150px; }
-.number { width: 150px; }
-.about { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: var(--space-2) var(--space-4); }
-dt { color: var(--text-3); }
-dd { overflow-wrap: anywhere; }
+.settings {
+  display: grid;
+  gap: var(--space-4);
+  max-width: 720px;
+  margin: 0 auto;
+  padding: var(--space-4);
+}
+.fields {
+  display: grid;
+  gap: var(--space-4);
+}
+.line {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  justify-content: space-between;
+  gap: var(--space-2) var(--space-4);
+}
+.label {
+  font-weight: var(--weight-medium);
+}
+.select {
+  width: 150px;
+}
+.number {
+  width: 150px;
+}
+.about {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr);
+  gap: var(--space-2) var(--space-4);
+}
+dt {
+  color: var(--text-3);
+}
+dd {
+  overflow-wrap: anywhere;
+}
 </style>

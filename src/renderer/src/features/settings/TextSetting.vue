@@ -15,5 +15,7 @@ function save(): void {
 </script>
 
 <template>
-  <Field :label="label" :hint="hint" :error="isWrong ? rule : ''"><TextInput v-model="text" mono @change="save" /></Field>
+  <Field :label="label" :hint="hint" :error="isWrong ? rule : ''"
+    ><TextInput v-model="text" mono @change="save"
+  /></Field>
 </template>

@@ -18,5 +18,15 @@ const span = computed(() => format.value.duration(Math.max(1_000, felt.value?.me
 </script>
 
 <template>
-  <p v-if="felt">{{ felt.slowestMs === null ? t('shards.moves.feltNothing', { span }) : t('shards.moves.felt', { span, time: format.milliseconds(felt.slowestMs), failed: format.number(felt.failed) }, felt.failed) }}</p>
+  <p v-if="felt">
+    {{
+      felt.slowestMs === null
+        ? t('shards.moves.feltNothing', { span })
+        : t(
+            'shards.moves.felt',
+            { span, time: format.milliseconds(felt.slowestMs), failed: format.number(felt.failed) },
+            felt.failed,
+          )
+    }}
+  </p>
 </template>

@@ -4,7 +4,13 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { EllipsisVertical } from 'lucide-vue-next'
 import { isUnknown } from '../../../../core/observation'
-import { hasStopped, type GroupStanding, type ShardGroup, type ShardsDerivation, type TopologyNode } from '../../../../core/observe'
+import {
+  hasStopped,
+  type GroupStanding,
+  type ShardGroup,
+  type ShardsDerivation,
+  type TopologyNode,
+} from '../../../../core/observe'
 import { useFormat } from '../../composables'
 import MemberMark from '../../composables/groups/MemberMark.vue'
 import { DropdownMenu, Figure } from '../../ui'
@@ -17,23 +23,47 @@ const { t } = useI18n()
 const format = useFormat()
 /** The configuration group stands last, and has no slots. */
 const rows = computed((): { standing: GroupStanding; group: (ShardGroup & ReturnType<typeof loadOf>) | null }[] => [
-  ...props.shards.groups.map((group) => ({ standing: group, group: { ...group, ...loadOf(group, props.shards.moves) } })), { standing: props.shards.configuration, group: null },
+  ...props.shards.groups.map((group) => ({
+    standing: group,
+    group: { ...group, ...loadOf(group, props.shards.moves) },
+  })),
+  { standing: props.shards.configuration, group: null },
 ])
-const scale = computed(() => 1.04 * Math.max(props.shards.bound, ...rows.value.map(({ group }) => (group === null ? 0 : group.slotCount + group.comes))))
+const scale = computed(
+  () =>
+    1.04 *
+    Math.max(
+      props.shards.bound,
+      ...rows.value.map(({ group }) => (group === null ? 0 : group.slotCount + group.comes)),
+    ),
+)
 const share = (slots: number): string => `${(100 * slots) / scale.value}%`
 const entries = computed(() => [
   { id: 'move', text: t('shards.table.moveHere'), disabled: props.disabled || props.shards.groups.length < 2 },
-  { id: 'remove', text: t('shards.table.remove'), disabled: props.disabled || props.shards.groups.length < 2, danger: true },
+  {
+    id: 'remove',
+    text: t('shards.table.remove'),
+    disabled: props.disabled || props.shards.groups.length < 2,
+    danger: true,
+  },
   { id: 'consensus', text: t('shards.table.consensus'), separatorBefore: true },
 ])
 
 function stateOf({ state, leaderId, margin }: GroupStanding, isLeaving = false): string {
-  return t(`shards.table.states.${state === 'empty' && isLeaving ? 'ending' : state}`, { name: leaderId, answering: margin?.answering, voters: margin?.voters }, margin?.answering ?? 1)
+  return t(
+    `shards.table.states.${state === 'empty' && isLeaving ? 'ending' : state}`,
+    { name: leaderId, answering: margin?.answering, voters: margin?.voters },
+    margin?.answering ?? 1,
+  )
 }
 function canLoseOf({ state, margin }: GroupStanding): string | null {
   const canLose = margin?.canLose ?? null
   if (margin === null || canLose === null || state === 'starting' || state === 'leaderless') return null
-  return state === 'lost' ? t('shards.table.short', { n: margin.needed - margin.answering }) : canLose === 0 ? t('groups.none') : String(canLose)
+  return state === 'lost'
+    ? t('shards.table.short', { n: margin.needed - margin.answering })
+    : canLose === 0
+      ? t('groups.none')
+      : String(canLose)
 }
 </script>
 
@@ -43,7 +73,15 @@ function canLoseOf({ state, margin }: GroupStanding): string | null {
       <thead>
         <tr>
           <th scope="col" colspan="2">{{ t('shards.table.group') }}</th>
-          <th v-for="{ id, name, reachability } of nodes" :key="id" scope="col" class="member" :class="{ lost: reachability !== 'ok' }">{{ name }}</th>
+          <th
+            v-for="{ id, name, reachability } of nodes"
+            :key="id"
+            scope="col"
+            class="member"
+            :class="{ lost: reachability !== 'ok' }"
+          >
+            {{ name }}
+          </th>
           <th scope="col" class="end">{{ t('groups.columns.canLose') }}</th>
           <th scope="col" class="end">{{ t('shards.table.slots') }}</th>
           <th scope="col" class="end load">{{ t('shards.table.bound', { n: format.number(shards.bound) }) }}</th>
@@ -55,32 +93,51 @@ function canLoseOf({ state, margin }: GroupStanding): string | null {
       </thead>
       <tbody @pointerleave="lit = null">
         <tr
-          v-for="{ standing, group } of rows" :key="group?.id ?? 0" :class="{ stopped: hasStopped(standing), lit: group?.id === lit }"
-          @pointerenter="lit = group?.id ?? null" @focusin="lit = group?.id ?? null" @focusout="lit = null"
+          v-for="{ standing, group } of rows"
+          :key="group?.id ?? 0"
+          :class="{ stopped: hasStopped(standing), lit: group?.id === lit }"
+          @pointerenter="lit = group?.id ?? null"
+          @focusin="lit = group?.id ?? null"
+          @focusout="lit = null"
         >
           <th scope="row">{{ group?.id ?? t('shards.table.configuration') }}</th>
           <td>{{ stateOf(standing, group?.isLeaving) }}</td>
           <td v-for="{ id } of nodes" :key="id" class="member">
             <template v-for="member of standing.members.filter(({ nodeId }) => nodeId === id)" :key="member.nodeId">
-              <i v-if="standing.state === 'empty' || member.role === 'learner'" class="coming" role="img" :title="t(`shards.table.${group ? 'coming' : 'learner'}`)" :aria-label="t(`shards.table.${group ? 'coming' : 'learner'}`)" />
+              <i
+                v-if="standing.state === 'empty' || member.role === 'learner'"
+                class="coming"
+                role="img"
+                :title="t(`shards.table.${group ? 'coming' : 'learner'}`)"
+                :aria-label="t(`shards.table.${group ? 'coming' : 'learner'}`)"
+              />
               <MemberMark v-else :member="member" />
             </template>
           </td>
-          <td class="end" :class="{ lost: standing.state === 'lost', risk: standing.margin?.canLose === 0 }"><Figure :value="canLoseOf(standing)" /></td>
+          <td class="end" :class="{ lost: standing.state === 'lost', risk: standing.margin?.canLose === 0 }">
+            <Figure :value="canLoseOf(standing)" />
+          </td>
           <template v-if="group">
             <td class="end" :title="group.slots">{{ format.number(group.slotCount) }}</td>
             <td class="load">
               <div class="bars" aria-hidden="true">
-                <template v-for="part of (['stays', 'leaves', 'comes'] as const)" :key="part"><i v-if="group[part] > 0" :class="part" :style="{ width: share(group[part]) }" /></template>
+                <template v-for="part of ['stays', 'leaves', 'comes'] as const" :key="part"
+                  ><i v-if="group[part] > 0" :class="part" :style="{ width: share(group[part]) }"
+                /></template>
                 <b :style="{ left: share(shards.bound) }" />
               </div>
             </td>
             <td class="end keys"><Figure :value="group.keys" /></td>
-            <td class="end size"><Figure :value="isUnknown(group.bytes) ? group.bytes : format.bytes(group.bytes)" /></td>
+            <td class="end size">
+              <Figure :value="isUnknown(group.bytes) ? group.bytes : format.bytes(group.bytes)" />
+            </td>
             <td class="end"><Figure :value="group.writesPerSecond" /></td>
             <td class="menu">
               <DropdownMenu :entries="entries" @choose="$emit('choose', $event, group.id)">
-                <template #trigger><button type="button" :aria-label="t('shards.table.actions', { group: group.id })"><EllipsisVertical :size="14" aria-hidden="true" /></button></template>
+                <template #trigger
+                  ><button type="button" :aria-label="t('shards.table.actions', { group: group.id })">
+                    <EllipsisVertical :size="14" aria-hidden="true" /></button
+                ></template>
               </DropdownMenu>
             </td>
           </template>
@@ -92,32 +149,125 @@ function canLoseOf({ state, margin }: GroupStanding): string | null {
 </template>
 
 <style scoped>
-.scroll { container-type: inline-size; overflow-x: auto; }
-table { width: 100%; white-space: nowrap; }
-th, td { height: 32px; padding: 0 6px; text-align: left; }
-th:first-child { padding-left: var(--space-3); }
-tbody tr { border-top: 1px solid var(--line); }
-tbody th { width: 1%; font-weight: var(--weight-strong); }
-.lit { background: var(--surface-selected); }
-.stopped { background: var(--state-lost-soft); }
-.end { text-align: right; }
-.member { padding: 0 3px; text-align: center; }
-.lost { color: var(--state-lost); font-weight: var(--weight-medium); }
-.risk { color: var(--state-risk); font-weight: var(--weight-medium); }
-.coming { display: inline-block; width: 10px; height: 10px; border: 1.5px dashed var(--text-3); border-radius: 50%; }
-.load { width: 24%; min-width: 76px; }
-.bars { position: relative; display: flex; align-items: center; gap: 1px; height: 100%; }
-.bars i { height: 10px; border-radius: 2px; }
-.bars b { position: absolute; inset: 2px auto 2px 0; border-left: 2px solid var(--text-1); }
-.stays { background: var(--text-3); }
-.stopped .stays { background: repeating-linear-gradient(135deg, var(--state-lost) 0 3px, transparent 3px 4.5px); }
-.leaves, .comes { border: 1px dashed var(--text-2); }
-.leaves { background: var(--line-strong); }
-.keeps { padding-left: var(--space-4); }
-.menu { width: 1%; padding: 0 var(--space-1); }
-.menu button { display: grid; place-items: center; width: var(--control-s); height: var(--control-s); padding: 0; border: 0; border-radius: var(--radius-m); background: none; color: var(--text-2); }
-.menu button:hover { background: var(--surface-pressed); }
-@container (max-width: 720px) { .size { display: none; } }
-@container (max-width: 620px) { .keys { display: none; } }
-@container (max-width: 520px) { .load { display: none; } }
+.scroll {
+  container-type: inline-size;
+  overflow-x: auto;
+}
+table {
+  width: 100%;
+  white-space: nowrap;
+}
+th,
+td {
+  height: 32px;
+  padding: 0 6px;
+  text-align: left;
+}
+th:first-child {
+  padding-left: var(--space-3);
+}
+tbody tr {
+  border-top: 1px solid var(--line);
+}
+tbody th {
+  width: 1%;
+  font-weight: var(--weight-strong);
+}
+.lit {
+  background: var(--surface-selected);
+}
+.stopped {
+  background: var(--state-lost-soft);
+}
+.end {
+  text-align: right;
+}
+.member {
+  padding: 0 3px;
+  text-align: center;
+}
+.lost {
+  color: var(--state-lost);
+  font-weight: var(--weight-medium);
+}
+.risk {
+  color: var(--state-risk);
+  font-weight: var(--weight-medium);
+}
+.coming {
+  display: inline-block;
+  width: 10px;
+  height: 10px;
+  border: 1.5px dashed var(--text-3);
+  border-radius: 50%;
+}
+.load {
+  width: 24%;
+  min-width: 76px;
+}
+.bars {
+  position: relative;
+  display: flex;
+  align-items: center;
+  gap: 1px;
+  height: 100%;
+}
+.bars i {
+  height: 10px;
+  border-radius: 2px;
+}
+.bars b {
+  position: absolute;
+  inset: 2px auto 2px 0;
+  border-left: 2px solid var(--text-1);
+}
+.stays {
+  background: var(--text-3);
+}
+.stopped .stays {
+  background: repeating-linear-gradient(135deg, var(--state-lost) 0 3px, transparent 3px 4.5px);
+}
+.leaves,
+.comes {
+  border: 1px dashed var(--text-2);
+}
+.leaves {
+  background: var(--line-strong);
+}
+.keeps {
+  padding-left: var(--space-4);
+}
+.menu {
+  width: 1%;
+  padding: 0 var(--space-1);
+}
+.menu button {
+  display: grid;
+  place-items: center;
+  width: var(--control-s);
+  height: var(--control-s);
+  padding: 0;
+  border: 0;
+  border-radius: var(--radius-m);
+  background: none;
+  color: var(--text-2);
+}
+.menu button:hover {
+  background: var(--surface-pressed);
+}
+@container (max-width: 720px) {
+  .size {
+    display: none;
+  }
+}
+@container (max-width: 620px) {
+  .keys {
+    display: none;
+  }
+}
+@container (max-width: 520px) {
+  .load {
+    display: none;
+  }
+}
 </style>

@@ -16,7 +16,12 @@ const legs = computed(() => legsOf(props.moves))
 
 <template>
   <ol class="legs">
-    <li v-for="{ from, to, slots, share, state } of legs" :key="`${from} ${to}`" :class="[state, { named: legs.length <= NAMED_MAX }]" :style="{ flexGrow: slots }">
+    <li
+      v-for="{ from, to, slots, share, state } of legs"
+      :key="`${from} ${to}`"
+      :class="[state, { named: legs.length <= NAMED_MAX }]"
+      :style="{ flexGrow: slots }"
+    >
       <div class="bar"><i :style="{ width: `${100 * share}%` }" /></div>
       <p :class="{ 'visually-hidden': legs.length > NAMED_MAX }">
         <b>{{ t('shards.moves.leg', { n: slots, from, to }) }}</b>
@@ -27,15 +32,52 @@ const legs = computed(() => legsOf(props.moves))
 </template>
 
 <style scoped>
-.legs { display: flex; gap: var(--space-1); }
-li { position: relative; flex-basis: 0; min-width: 2px; --tone: var(--text-3); }
-.named { min-width: 78px; }
-.moving { --tone: var(--accent); }
-.stuck, .taken-back { --tone: var(--state-lost); }
-.bar { height: 12px; margin-bottom: var(--space-1); border: 1px dashed var(--tone); border-radius: var(--radius-s); overflow: hidden; }
-.done .bar, .moving .bar { border-style: solid; }
-i { display: block; height: 100%; background: var(--tone); }
-b, small { display: block; font-size: var(--text-s); font-variant-numeric: tabular-nums; }
-b { font-weight: var(--weight-medium); }
-small { color: var(--tone); }
+.legs {
+  display: flex;
+  gap: var(--space-1);
+}
+li {
+  position: relative;
+  flex-basis: 0;
+  min-width: 2px;
+  --tone: var(--text-3);
+}
+.named {
+  min-width: 78px;
+}
+.moving {
+  --tone: var(--accent);
+}
+.stuck,
+.taken-back {
+  --tone: var(--state-lost);
+}
+.bar {
+  height: 12px;
+  margin-bottom: var(--space-1);
+  border: 1px dashed var(--tone);
+  border-radius: var(--radius-s);
+  overflow: hidden;
+}
+.done .bar,
+.moving .bar {
+  border-style: solid;
+}
+i {
+  display: block;
+  height: 100%;
+  background: var(--tone);
+}
+b,
+small {
+  display: block;
+  font-size: var(--text-s);
+  font-variant-numeric: tabular-nums;
+}
+b {
+  font-weight: var(--weight-medium);
+}
+small {
+  color: var(--tone);
+}
 </style>

@@ -8,19 +8,41 @@ import { derive } from '../../../../core/observe'
 import { SHOP, shop } from '../../../../core/observe/shards/shards.fixture'
 import MoveCard from './MoveCard.vue'
 
-const i18n = createI18n({ legacy: false, locale: 'en', missingWarn: false, fallbackWarn: false, messages: { en: { shards: { moves: { moved: '{moved} of {all}' } } } } })
+const i18n = createI18n({
+  legacy: false,
+  locale: 'en',
+  missingWarn: false,
+  fallbackWarn: false,
+  messages: { en: { shards: { moves: { moved: '{moved} of {all}' } } } },
+})
 
-function show(second: Pick<Move, 'state' | 'failure'>, progress: ShardsProgress | null = null, down: readonly string[] = []) {
-  const moves: Move[] = [{ id: 1, slots: '0-9', from: 1, to: 4, state: 'done', failure: null }, { id: 2, slots: '240-269', from: 2, to: 4, ...second }]
+function show(
+  second: Pick<Move, 'state' | 'failure'>,
+  progress: ShardsProgress | null = null,
+  down: readonly string[] = [],
+) {
+  const moves: Move[] = [
+    { id: 1, slots: '0-9', from: 1, to: 4, state: 'done', failure: null },
+    { id: 2, slots: '240-269', from: 2, to: 4, ...second },
+  ]
   const moment = shop({ down, table: { ...SHOP, moves, plan: { id: 1, kind: 'balance', added: null, removed: null } } })
   const shards = present(derive(moment, moment.atMs).shards, 'the shop is sharded')
-  const card = mount(MoveCard, { props: { name: "Ann's shop", shards, progress, disabled: false, isCancelling: false }, global: { plugins: [i18n], stubs: { CopyButton: true } } })
-  return { card, said: [card.find('.lead').text(), ...card.findAll('button').map((each) => each.text()), card.find('code').text()] }
+  const card = mount(MoveCard, {
+    props: { name: "Ann's shop", shards, progress, disabled: false, isCancelling: false },
+    global: { plugins: [i18n], stubs: { CopyButton: true } },
+  })
+  return {
+    card,
+    said: [card.find('.lead').text(), ...card.findAll('button').map((each) => each.text()), card.find('code').text()],
+  }
 }
 const COMMAND = String.raw`quorate cluster shards 'Ann'\''s shop'`
 
 it('a running plan says how long it takes or what it waits for, and can be cancelled', () => {
-  const [moving, progress] = [{ state: 'moving', failure: null } as const, { slotsMoved: 10, slots: 40, groupsLeft: [], leftMs: 9_000, waitsFor: null }]
+  const [moving, progress] = [
+    { state: 'moving', failure: null } as const,
+    { slotsMoved: 10, slots: 40, groupsLeft: [], leftMs: 9_000, waitsFor: null },
+  ]
   expect(show(moving, progress).said).toEqual(['shards.moves.left', 'operations.cancel', `${COMMAND} --cancel`])
   expect(show(moving, progress).card.text()).toContain('10 of 40')
   expect(show(moving, progress, ['n2', 'n4']).said[0]).toBe('shards.moves.waits')
@@ -31,5 +53,9 @@ it('a plan that was taken back can be undone or continued, and a finished one on
   expect(said).toEqual(['shards.moves.stopped', 'shards.moves.undo', 'shards.moves.continue', `${COMMAND} --continue`])
   for (const button of card.findAll('button')) await button.trigger('click')
   expect(card.emitted('plan')).toEqual([[{ kind: 'undo' }], [{ kind: 'continue' }]])
-  expect(show({ state: 'done', failure: null }).said).toEqual(['shards.moves.done', 'shards.moves.undo', `${COMMAND} balance`])
+  expect(show({ state: 'done', failure: null }).said).toEqual([
+    'shards.moves.done',
+    'shards.moves.undo',
+    `${COMMAND} balance`,
+  ])
 })

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** The latest plan: how far it is, what it waits for, or how it ended. `progress` is null in the past, and if this console does not follow the plan. */
+/**
+ * The latest plan: how far it is, what it waits for, or how it ended. `progress` is null in the past, and if this
+ * console does not follow the plan.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ShardsProgress } from '../../../../contract/operations'
@@ -12,14 +15,24 @@ import { Button, Notice, Panel } from '../../ui'
 import { argumentsOf, slotsOfMoves } from './model'
 import MoveBar from './MoveBar.vue'
 
-const props = defineProps<{ name: string; shards: ShardsDerivation; progress: ShardsProgress | null; disabled: boolean; isCancelling: boolean }>()
+const props = defineProps<{
+  name: string
+  shards: ShardsDerivation
+  progress: ShardsProgress | null
+  disabled: boolean
+  isCancelling: boolean
+}>()
 defineEmits<{ cancel: []; plan: [change: ShardChange] }>()
 const { t } = useI18n()
 const [format, say] = [useFormat(), useSentence()]
 const moves = computed(() => props.shards.moves)
 const plan = computed(() => props.shards.table.plan)
 const moved = computed(() => slotsOfMoves(moves.value.filter(({ state }) => state === 'done' || state === 'ending')))
-const failed = computed(() => moves.value.find(({ failure }) => failure !== null && failure !== 'cancelled') ?? moves.value.find(({ failure }) => failure !== null))
+const failed = computed(
+  () =>
+    moves.value.find(({ failure }) => failure !== null && failure !== 'cancelled') ??
+    moves.value.find(({ failure }) => failure !== null),
+)
 const isRunning = computed(() => props.progress !== null || !moves.value.every(isMoveOver))
 const waits = computed(() => {
   const waitsFor = moves.value.find((move) => move.waitsFor !== null)?.waitsFor ?? props.progress?.waitsFor
@@ -30,37 +43,75 @@ const waits = computed(() => {
 const lead = computed(() => {
   if (!isRunning.value) return t(failed.value ? 'shards.moves.stopped' : 'shards.moves.done')
   const leftMs = props.progress?.leftMs ?? null
-  return waits.value ?? (leftMs === null ? t('shards.moves.running') : t('shards.moves.left', { time: format.value.duration(Math.max(1_000, leftMs)) }))
+  return (
+    waits.value ??
+    (leftMs === null
+      ? t('shards.moves.running')
+      : t('shards.moves.left', { time: format.value.duration(Math.max(1_000, leftMs)) }))
+  )
 })
 const command = computed(() => {
   const { kind, removed } = plan.value
   if (isRunning.value) return ['--cancel']
   if (failed.value) return ['--continue']
-  if (kind === 'move') return argumentsOf({ kind, slots: rangesOf(moves.value.flatMap(({ slots }) => slotsIn(slots))), to: moves.value[0]?.to ?? 0 })
+  if (kind === 'move')
+    return argumentsOf({
+      kind,
+      slots: rangesOf(moves.value.flatMap(({ slots }) => slotsIn(slots))),
+      to: moves.value[0]?.to ?? 0,
+    })
   return kind === 'create' ? [] : argumentsOf(kind === 'remove' ? { kind, group: removed ?? 0 } : { kind })
 })
 </script>
 
 <template>
-  <Panel :heading="t(`shards.moves.titles.${plan.kind}`, { group: plan.added ?? plan.removed })" :note="t(isRunning ? 'shards.moves.note' : 'shards.moves.last')">
+  <Panel
+    :heading="t(`shards.moves.titles.${plan.kind}`, { group: plan.added ?? plan.removed })"
+    :note="t(isRunning ? 'shards.moves.note' : 'shards.moves.last')"
+  >
     <template #tools>
-      <Button v-if="isRunning" size="s" :disabled="disabled" :busy="isCancelling" @press="$emit('cancel')">{{ t('operations.cancel') }}</Button>
+      <Button v-if="isRunning" size="s" :disabled="disabled" :busy="isCancelling" @press="$emit('cancel')">{{
+        t('operations.cancel')
+      }}</Button>
       <template v-else>
-        <Button v-if="moved > 0" size="s" :disabled="disabled" @press="$emit('plan', { kind: 'undo' })">{{ t('shards.moves.undo') }}</Button>
-        <Button v-if="failed" size="s" variant="primary" :disabled="disabled" @press="$emit('plan', { kind: 'continue' })">{{ t('shards.moves.continue') }}</Button>
+        <Button v-if="moved > 0" size="s" :disabled="disabled" @press="$emit('plan', { kind: 'undo' })">{{
+          t('shards.moves.undo')
+        }}</Button>
+        <Button
+          v-if="failed"
+          size="s"
+          variant="primary"
+          :disabled="disabled"
+          @press="$emit('plan', { kind: 'continue' })"
+          >{{ t('shards.moves.continue') }}</Button
+        >
       </template>
     </template>
     <div class="parts">
       <p>
         <b class="lead" :class="{ waits }">{{ lead }}</b>
-        <span v-if="moves.length > 0">{{ t('shards.moves.moved', { moved: format.number(moved), all: format.number(slotsOfMoves(moves)) }) }}</span>
+        <span v-if="moves.length > 0">{{
+          t('shards.moves.moved', { moved: format.number(moved), all: format.number(slotsOfMoves(moves)) })
+        }}</span>
       </p>
       <MoveBar v-if="moves.length > 0" :moves="moves" />
       <slot />
-      <p v-if="progress?.groupsLeft.length" class="hint">{{ t('shards.moves.groupsLeft', { groups: progress.groupsLeft.join(', ') }) }}</p>
+      <p v-if="progress?.groupsLeft.length" class="hint">
+        {{ t('shards.moves.groupsLeft', { groups: progress.groupsLeft.join(', ') }) }}
+      </p>
       <p v-if="progress?.endingGroup" class="hint">{{ t('shards.moves.ending', { group: progress.endingGroup }) }}</p>
       <Notice v-if="failed" :severity="failed.failure === 'cancelled' ? 'info' : 'warning'">
-        {{ say({ key: 'shards.taken-back', parameters: { count: failed.slotCount, from: failed.from, to: failed.to, whyKey: `shards.failure.${failed.failure}` } }) }}
+        {{
+          say({
+            key: 'shards.taken-back',
+            parameters: {
+              count: failed.slotCount,
+              from: failed.from,
+              to: failed.to,
+              whyKey: `shards.failure.${failed.failure}`,
+            },
+          })
+        }}
       </Notice>
       <p v-if="isRunning" class="hint">{{ t('shards.moves.cancelHint') }}</p>
       <CommandLine :words="['cluster', 'shards', name, ...command]" />
@@ -69,8 +120,22 @@ const command = computed(() => {
 </template>
 
 <style scoped>
-.parts { display: grid; grid-template-columns: minmax(0, 1fr); gap: var(--space-3); font-variant-numeric: tabular-nums; }
-.lead { margin-right: var(--space-3); font-size: var(--figure-m); font-weight: var(--weight-strong); }
-.waits { color: var(--state-lost); }
-.hint { color: var(--text-2); font-size: var(--text-s); }
+.parts {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: var(--space-3);
+  font-variant-numeric: tabular-nums;
+}
+.lead {
+  margin-right: var(--space-3);
+  font-size: var(--figure-m);
+  font-weight: var(--weight-strong);
+}
+.waits {
+  color: var(--state-lost);
+}
+.hint {
+  color: var(--text-2);
+  font-size: var(--text-s);
+}
 </style>

@@ -22,8 +22,15 @@ function send(): void {
 <template>
   <Dialog :open="true" :title="t('shards.move.title')" @update:open="emit('close')">
     <div class="fields">
-      <Field :label="t('shards.table.slots')" :hint="t('shards.move.hint')" :error="wasSent && chosen.length === 0 ? t('shards.move.wrong') : null"><TextInput v-model="slots" mono :maxlength="4096" @enter="send" /></Field>
-      <Field :label="t('shards.move.to')"><Select v-model="to" :options="groups.map((group) => ({ value: group, text: t('shards.group', { group }) }))" /></Field>
+      <Field
+        :label="t('shards.table.slots')"
+        :hint="t('shards.move.hint')"
+        :error="wasSent && chosen.length === 0 ? t('shards.move.wrong') : null"
+        ><TextInput v-model="slots" mono :maxlength="4096" @enter="send"
+      /></Field>
+      <Field :label="t('shards.move.to')"
+        ><Select v-model="to" :options="groups.map((group) => ({ value: group, text: t('shards.group', { group }) }))"
+      /></Field>
     </div>
     <template #foot>
       <Button @press="emit('close')">{{ t('operations.cancel') }}</Button>
@@ -33,5 +40,8 @@ function send(): void {
 </template>
 
 <style scoped>
-.fields { display: grid; gap: var(--space-3); }
+.fields {
+  display: grid;
+  gap: var(--space-3);
+}
 </style>

@@ -33,12 +33,18 @@ const isStale = computed(() => shards.value?.isStale === true || derivation.valu
 const [sought, lit, movingTo] = [ref(''), ref<number | null>(null), ref<number | null>(null)]
 
 const change = shallowRef<ShardChange | null>(null)
-const planning = useRequest((signal, asked: ShardChange) => client.call('shards.plan', { clusterId: props.clusterId, change: asked }, { signal }))
-const starting = useRequest((signal, asked: ShardChange) => client.call('shards.change', { clusterId: props.clusterId, change: asked }, { signal }))
-const plan = computed(() => (change.value === null || planning.busy.value || planning.failure.value ? null : planning.value.value))
+const planning = useRequest((signal, asked: ShardChange) =>
+  client.call('shards.plan', { clusterId: props.clusterId, change: asked }, { signal }),
+)
+const starting = useRequest((signal, asked: ShardChange) =>
+  client.call('shards.change', { clusterId: props.clusterId, change: asked }, { signal }),
+)
+const plan = computed(() =>
+  change.value === null || planning.busy.value || planning.failure.value ? null : planning.value.value,
+)
 const wasStarted = ref(false)
 function propose(asked: ShardChange): void {
-  [change.value, movingTo.value, wasStarted.value] = [asked, null, false]
+  ;[change.value, movingTo.value, wasStarted.value] = [asked, null, false]
   void planning.run(asked)
 }
 const side = useTemplateRef<HTMLElement>('side')
@@ -52,21 +58,47 @@ async function start(): Promise<void> {
   if (change.value !== null && (await starting.run(change.value))?.ok) closePlan()
 }
 // A plan holds for the table that it was made from, and for the present only.
-watch(() => shards.value?.table.version, () => change.value !== null && !wasStarted.value && propose(change.value))
-watch(() => time.isLive, () => (change.value = null))
+watch(
+  () => shards.value?.table.version,
+  () => change.value !== null && !wasStarted.value && propose(change.value),
+)
+watch(
+  () => time.isLive,
+  () => (change.value = null),
+)
 
-const shown = computed(() => (shards.value && plan.value?.refused === null && !starting.busy.value ? withPlan(shards.value, plan.value) : shards.value))
-const drawn = useSteady(() => ({ groups: (shown.value?.groups ?? []).map(({ id, slots, state }) => ({ id, slots, state })), moves: shown.value?.moves ?? [] }))
-const operation = computed(() => (time.isLive && isUnderWay(sandbox.state.value?.operation ?? null) ? sandbox.state.value?.operation : null))
+const shown = computed(() =>
+  shards.value && plan.value?.refused === null && !starting.busy.value
+    ? withPlan(shards.value, plan.value)
+    : shards.value,
+)
+const drawn = useSteady(() => ({
+  groups: (shown.value?.groups ?? []).map(({ id, slots, state }) => ({ id, slots, state })),
+  moves: shown.value?.moves ?? [],
+}))
+const operation = computed(() =>
+  time.isLive && isUnderWay(sandbox.state.value?.operation ?? null) ? sandbox.state.value?.operation : null,
+)
 const cannotAct = computed(() => !sandbox.canAct.value || sandbox.state.value?.phase !== 'running')
-const cannotPlan = computed(() => cannotAct.value || Boolean(operation.value) || shards.value?.moves.every(isMoveOver) !== true)
+const cannotPlan = computed(
+  () => cannotAct.value || Boolean(operation.value) || shards.value?.moves.every(isMoveOver) !== true,
+)
 
 function choose(what: string, group: number): void {
   if (what === 'move') movingTo.value = group
   else if (what === 'remove') propose({ kind: 'remove', group })
   else void router.push({ name: 'consensus', params: { clusterId: props.clusterId }, query: { group } })
 }
-useCommands(() => (cannotPlan.value ? [] : (['add', 'balance'] as const).map((kind) => ({ id: `shards.${kind}`, text: t(`shards.table.${kind}`), group: name.value, run: () => propose({ kind }) }))))
+useCommands(() =>
+  cannotPlan.value
+    ? []
+    : (['add', 'balance'] as const).map((kind) => ({
+        id: `shards.${kind}`,
+        text: t(`shards.table.${kind}`),
+        group: name.value,
+        run: () => propose({ kind }),
+      })),
+)
 </script>
 
 <template>
@@ -76,48 +108,135 @@ useCommands(() => (cannotPlan.value ? [] : (['add', 'balance'] as const).map((ki
     <Panel class="drawing" :heading="t('shards.ring.title')" :note="t('shards.ring.note')">
       <template #tools>
         <StaleBadge v-if="isStale" :at-ms="shards.atMs" :now-ms="time.viewMs" />
-        <TextInput v-model="sought" class="sought" type="search" :label="t('shards.ring.where')" :placeholder="`${t('shards.ring.where')}  /`" :maxlength="1024" />
+        <TextInput
+          v-model="sought"
+          class="sought"
+          type="search"
+          :label="t('shards.ring.where')"
+          :placeholder="`${t('shards.ring.where')}  /`"
+          :maxlength="1024"
+        />
       </template>
-      <ShardRing v-model:lit="lit" :class="{ stale: isStale }" :groups="drawn.groups" :moves="drawn.moves" :sought="sought" />
+      <ShardRing
+        v-model:lit="lit"
+        :class="{ stale: isStale }"
+        :groups="drawn.groups"
+        :moves="drawn.moves"
+        :sought="sought"
+      />
     </Panel>
     <div ref="side" class="side" tabindex="-1">
       <StoppedGroups :shards="shards" :sandbox="sandbox" />
-      <Panel flush :class="{ long: shards.groups.length > RING.lanesMax }" :heading="t('groups.tabs.data')" :note="t('shards.table.note')">
+      <Panel
+        flush
+        :class="{ long: shards.groups.length > RING.lanesMax }"
+        :heading="t('groups.tabs.data')"
+        :note="t('shards.table.note')"
+      >
         <template #tools>
-          <Button size="s" :disabled="cannotPlan || shards.groups.length < 2" @press="movingTo = shards.groups[0]?.id ?? null"><template #icon><ArrowRightLeft :size="13" aria-hidden="true" /></template>{{ t('shards.table.move') }}</Button>
-          <Button size="s" :disabled="cannotPlan" @press="propose({ kind: 'balance' })"><template #icon><Scale :size="13" aria-hidden="true" /></template>{{ t('shards.table.balance') }}</Button>
-          <Button size="s" :disabled="cannotPlan" @press="propose({ kind: 'add' })"><template #icon><Plus :size="13" aria-hidden="true" /></template>{{ t('shards.table.add') }}</Button>
+          <Button
+            size="s"
+            :disabled="cannotPlan || shards.groups.length < 2"
+            @press="movingTo = shards.groups[0]?.id ?? null"
+            ><template #icon><ArrowRightLeft :size="13" aria-hidden="true" /></template
+            >{{ t('shards.table.move') }}</Button
+          >
+          <Button size="s" :disabled="cannotPlan" @press="propose({ kind: 'balance' })"
+            ><template #icon><Scale :size="13" aria-hidden="true" /></template>{{ t('shards.table.balance') }}</Button
+          >
+          <Button size="s" :disabled="cannotPlan" @press="propose({ kind: 'add' })"
+            ><template #icon><Plus :size="13" aria-hidden="true" /></template>{{ t('shards.table.add') }}</Button
+          >
         </template>
-        <GroupsTable v-model:lit="lit" :shards="shown" :nodes="derivation.topology.nodes" :disabled="cannotPlan" @choose="choose" />
+        <GroupsTable
+          v-model:lit="lit"
+          :shards="shown"
+          :nodes="derivation.topology.nodes"
+          :disabled="cannotPlan"
+          @choose="choose"
+        />
       </Panel>
       <PlanCard
-        v-if="change" :name="name" :change="change" :plan="plan" :moves="plan ? withPlan(shards, plan).moves : []" :busy="starting.busy.value"
-        :failure="(wasStarted ? starting.failure.value : null) ?? planning.failure.value ?? plan?.refused ?? null" @start="start" @discard="closePlan"
+        v-if="change"
+        :name="name"
+        :change="change"
+        :plan="plan"
+        :moves="plan ? withPlan(shards, plan).moves : []"
+        :busy="starting.busy.value"
+        :failure="(wasStarted ? starting.failure.value : null) ?? planning.failure.value ?? plan?.refused ?? null"
+        @start="start"
+        @discard="closePlan"
       />
       <MoveCard
-        v-else-if="shards.moves.length > 0 || operation?.kind === 'shards'" :name="name" :shards="shards" :progress="operation?.kind === 'shards' ? operation.shards ?? null : null"
-        :disabled="cannotAct" :is-cancelling="sandbox.busy.value.has('cancel') || operation?.phase === 'cancelling'" @cancel="sandbox.cancel('shards')" @plan="propose"
+        v-else-if="shards.moves.length > 0 || operation?.kind === 'shards'"
+        :name="name"
+        :shards="shards"
+        :progress="operation?.kind === 'shards' ? (operation.shards ?? null) : null"
+        :disabled="cannotAct"
+        :is-cancelling="sandbox.busy.value.has('cancel') || operation?.phase === 'cancelling'"
+        @cancel="sandbox.cancel('shards')"
+        @plan="propose"
       >
-        <FeltByClients v-if="time.isLive && sandbox.state.value?.operation?.kind === 'shards'" :cluster-id="clusterId" :operation="sandbox.state.value.operation" />
+        <FeltByClients
+          v-if="time.isLive && sandbox.state.value?.operation?.kind === 'shards'"
+          :cluster-id="clusterId"
+          :operation="sandbox.state.value.operation"
+        />
       </MoveCard>
       <Notice v-if="shards.table.commit === 'three-phase'" severity="warning">{{ t('shards.create.warning') }}</Notice>
     </div>
     <MoveDialog
-      v-if="movingTo !== null" :groups="shards.groups.map(({ id }) => id)" :first-target="movingTo" :first-slots="sought === '' ? '' : String(slotOf(sought))"
-      @plan="propose" @close="movingTo = null"
+      v-if="movingTo !== null"
+      :groups="shards.groups.map(({ id }) => id)"
+      :first-target="movingTo"
+      :first-slots="sought === '' ? '' : String(slotOf(sought))"
+      @plan="propose"
+      @close="movingTo = null"
     />
   </div>
 </template>
 
 <style scoped>
-.page { display: grid; grid-template-columns: minmax(0, 41fr) minmax(0, 59fr); gap: var(--space-3); align-items: start; padding: var(--space-3) var(--space-4) var(--space-4); }
-.drawing { position: sticky; top: var(--space-3); --ring-size: max(340px, 100vh - 290px); }
-.side { display: grid; grid-template-columns: minmax(0, 1fr); gap: var(--space-3); outline: none; }
+.page {
+  display: grid;
+  grid-template-columns: minmax(0, 41fr) minmax(0, 59fr);
+  gap: var(--space-3);
+  align-items: start;
+  padding: var(--space-3) var(--space-4) var(--space-4);
+}
+.drawing {
+  position: sticky;
+  top: var(--space-3);
+  --ring-size: max(340px, 100vh - 290px);
+}
+.side {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: var(--space-3);
+  outline: none;
+}
 /* A long table would push the plan out of sight. */
-.long { order: 1; }
-.sought { width: 160px; }
-.stale { opacity: 0.7; }
+.long {
+  order: 1;
+}
+.sought {
+  width: 160px;
+}
+.stale {
+  opacity: 0.7;
+}
 /* The tools need the room of the notes. */
-@media (max-width: 1120px) { .page :deep(.head > .faint) { display: none; } }
-@media (max-width: 960px) { .page { grid-template-columns: minmax(0, 1fr); } .drawing { position: static; } }
+@media (max-width: 1120px) {
+  .page :deep(.head > .faint) {
+    display: none;
+  }
+}
+@media (max-width: 960px) {
+  .page {
+    grid-template-columns: minmax(0, 1fr);
+  }
+  .drawing {
+    position: static;
+  }
+}
 </style>

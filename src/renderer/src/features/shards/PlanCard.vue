@@ -11,7 +11,14 @@ import { Button, FailureNotice, Panel, Spinner } from '../../ui'
 import { argumentsOf } from './model'
 import MoveBar from './MoveBar.vue'
 
-defineProps<{ name: string; change: ShardChange; plan: ShardsPlan | null; moves: readonly ShardMove[]; failure: Failure | null; busy: boolean }>()
+defineProps<{
+  name: string
+  change: ShardChange
+  plan: ShardsPlan | null
+  moves: readonly ShardMove[]
+  failure: Failure | null
+  busy: boolean
+}>()
 defineEmits<{ start: []; discard: [] }>()
 const { t } = useI18n()
 const [format, tellFailure] = [useFormat(), useFailure()]
@@ -20,10 +27,24 @@ onMounted(() => panel.value?.$el.focus())
 </script>
 
 <template>
-  <Panel ref="panel" class="plan" tabindex="-1" :heading="t(`shards.plan.titles.${change.kind}`, { ...change })" :note="t('shards.plan.note')" @keydown.esc="$emit('discard')">
+  <Panel
+    ref="panel"
+    class="plan"
+    tabindex="-1"
+    :heading="t(`shards.plan.titles.${change.kind}`, { ...change })"
+    :note="t('shards.plan.note')"
+    @keydown.esc="$emit('discard')"
+  >
     <template #tools>
       <Button size="s" @press="$emit('discard')">{{ t('shards.plan.discard') }}</Button>
-      <Button size="s" variant="primary" :disabled="plan === null || plan.refused !== null" :busy="busy" @press="$emit('start')">{{ t('shards.plan.start') }}</Button>
+      <Button
+        size="s"
+        variant="primary"
+        :disabled="plan === null || plan.refused !== null"
+        :busy="busy"
+        @press="$emit('start')"
+        >{{ t('shards.plan.start') }}</Button
+      >
     </template>
     <div class="parts">
       <p v-if="change.kind === 'balance' && failure?.code === 'nothing-to-do'">{{ t('shards.plan.even') }}</p>
@@ -32,14 +53,30 @@ onMounted(() => panel.value?.$el.focus())
       <template v-if="plan && plan.refused === null">
         <p>
           <b class="lead">{{ t('shards.plan.slots', { n: format.number(plan.slots) }, plan.slots) }}</b>
-          {{ plan.bytes === null || plan.likelyMs === null ? t('shards.plan.unknown') : t('shards.plan.cost', { bytes: format.bytes(plan.bytes), time: format.duration(Math.max(1_000, plan.likelyMs)) }) }}
+          {{
+            plan.bytes === null || plan.likelyMs === null
+              ? t('shards.plan.unknown')
+              : t('shards.plan.cost', {
+                  bytes: format.bytes(plan.bytes),
+                  time: format.duration(Math.max(1_000, plan.likelyMs)),
+                })
+          }}
         </p>
         <MoveBar v-if="moves.length > 0" :moves="moves" />
-        <ul v-if="plan.added.length + plan.removed.length + plan.replicas.length + plan.leaders.length > 0" class="more">
-          <li v-for="{ group, members } of plan.added" :key="`a${group}`">{{ t('shards.plan.added', { group, names: members.join(', ') }) }}</li>
+        <ul
+          v-if="plan.added.length + plan.removed.length + plan.replicas.length + plan.leaders.length > 0"
+          class="more"
+        >
+          <li v-for="{ group, members } of plan.added" :key="`a${group}`">
+            {{ t('shards.plan.added', { group, names: members.join(', ') }) }}
+          </li>
           <li v-for="group of plan.removed" :key="`e${group}`">{{ t('shards.plan.removed', { group }) }}</li>
-          <li v-for="{ group, from, to } of plan.replicas" :key="`r${group}`">{{ t('shards.plan.replicas', { group, from: from.join(', '), to: to.join(', ') }) }}</li>
-          <li v-for="{ group, to } of plan.leaders" :key="`l${group}`">{{ t('shards.plan.leader', { group, name: to }) }}</li>
+          <li v-for="{ group, from, to } of plan.replicas" :key="`r${group}`">
+            {{ t('shards.plan.replicas', { group, from: from.join(', '), to: to.join(', ') }) }}
+          </li>
+          <li v-for="{ group, to } of plan.leaders" :key="`l${group}`">
+            {{ t('shards.plan.leader', { group, name: to }) }}
+          </li>
         </ul>
       </template>
       <CommandLine :words="['cluster', 'shards', name, ...argumentsOf(change)]" />
@@ -48,8 +85,20 @@ onMounted(() => panel.value?.$el.focus())
 </template>
 
 <style scoped>
-.plan { border: 1px dashed var(--accent); }
-.parts { display: grid; grid-template-columns: minmax(0, 1fr); gap: var(--space-3); }
-.lead { margin-right: var(--space-2); font-size: var(--figure-m); font-weight: var(--weight-strong); }
-.more { color: var(--text-2); }
+.plan {
+  border: 1px dashed var(--accent);
+}
+.parts {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: var(--space-3);
+}
+.lead {
+  margin-right: var(--space-2);
+  font-size: var(--figure-m);
+  font-weight: var(--weight-strong);
+}
+.more {
+  color: var(--text-2);
+}
 </style>

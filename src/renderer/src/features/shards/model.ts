@@ -11,18 +11,43 @@ const NONE = unknown('not-measured')
 
 /** The cluster as it would be once the plan has begun. */
 export function withPlan(shards: ShardsDerivation, { added, removed, moves }: ShardsPlan): ShardsDerivation {
-  const founded = added.filter(({ group }) => !shards.groups.some(({ id }) => id === group)).map(({ group, members }): ShardGroup => ({
-    id: group, slots: '', slotCount: 0, isLeaving: false, state: 'empty', leaderId: null, margin: null, keys: NONE, bytes: NONE, writesPerSecond: NONE,
-    members: members.map((nodeId) => ({ nodeId, name: nodeId, role: NONE, agrees: false })),
-  }))
+  const founded = added
+    .filter(({ group }) => !shards.groups.some(({ id }) => id === group))
+    .map(({ group, members }): ShardGroup => ({
+      id: group,
+      slots: '',
+      slotCount: 0,
+      isLeaving: false,
+      state: 'empty',
+      leaderId: null,
+      margin: null,
+      keys: NONE,
+      bytes: NONE,
+      writesPerSecond: NONE,
+      members: members.map((nodeId) => ({ nodeId, name: nodeId, role: NONE, agrees: false })),
+    }))
   const groups = [...shards.groups.map((group) => ({ ...group, isLeaving: removed.includes(group.id) })), ...founded]
   return {
-    ...shards, groups, bound: boundOf(groups.filter(({ isLeaving }) => !isLeaving).length),
-    moves: moves.map(({ slots, from, to }, id) => ({ id, slots, from, to, slotCount: slotsIn(slots).length, state: 'waiting', failure: null, copiedBytes: NONE, totalBytes: NONE, waitsFor: null })),
+    ...shards,
+    groups,
+    bound: boundOf(groups.filter(({ isLeaving }) => !isLeaving).length),
+    moves: moves.map(({ slots, from, to }, id) => ({
+      id,
+      slots,
+      from,
+      to,
+      slotCount: slotsIn(slots).length,
+      state: 'waiting',
+      failure: null,
+      copiedBytes: NONE,
+      totalBytes: NONE,
+      waitsFor: null,
+    })),
   }
 }
 
-export const slotsOfMoves = (moves: readonly ShardMove[]): number => moves.reduce((sum, { slotCount }) => sum + slotCount, 0)
+export const slotsOfMoves = (moves: readonly ShardMove[]): number =>
+  moves.reduce((sum, { slotCount }) => sum + slotCount, 0)
 
 /** How many slots of a group stay, are to leave, and are to come. */
 export function loadOf({ id, slotCount }: ShardGroup, moves: readonly ShardMove[]) {
@@ -48,18 +73,38 @@ function stateOf(moves: readonly ShardMove[]): Leg['state'] {
 }
 
 export function legsOf(moves: readonly ShardMove[]): Leg[] {
-  return moves.filter((move, at) => moves.findIndex(({ from, to }) => from === move.from && to === move.to) === at).map(({ from, to }) => {
-    const own = moves.filter((move) => move.from === from && move.to === to)
-    const slots = slotsOfMoves(own)
-    return { from, to, slots, share: own.reduce((sum, move) => sum + shareOf(move) * move.slotCount, 0) / slots, state: stateOf(own) }
-  })
+  return moves
+    .filter((move, at) => moves.findIndex(({ from, to }) => from === move.from && to === move.to) === at)
+    .map(({ from, to }) => {
+      const own = moves.filter((move) => move.from === from && move.to === to)
+      const slots = slotsOfMoves(own)
+      return {
+        from,
+        to,
+        slots,
+        share: own.reduce((sum, move) => sum + shareOf(move) * move.slotCount, 0) / slots,
+        state: stateOf(own),
+      }
+    })
 }
 
-/** What the load's clients felt of a change. Null if no load ran meanwhile; `slowestMs` is null if no request was answered. */
-export function feltBy(all: readonly Pick<LoadSample, 'atMs' | 'intervalMs' | 'maxMs' | 'writesFailed'>[], { startedAtMs, endedAtMs = Infinity }: Pick<Operation, 'startedAtMs' | 'endedAtMs'>) {
+/**
+ * What the load's clients felt of a change. Null if no load ran meanwhile; `slowestMs` is null if no request was
+ * answered.
+ */
+export function feltBy(
+  all: readonly Pick<LoadSample, 'atMs' | 'intervalMs' | 'maxMs' | 'writesFailed'>[],
+  { startedAtMs, endedAtMs = Infinity }: Pick<Operation, 'startedAtMs' | 'endedAtMs'>,
+) {
   const samples = all.filter(({ atMs, intervalMs }) => atMs > startedAtMs && atMs - intervalMs < endedAtMs)
   const times = samples.flatMap(({ maxMs }) => maxMs ?? [])
-  return samples.length === 0 ? null : { measuredMs: samples.reduce((sum, { intervalMs }) => sum + intervalMs, 0), slowestMs: times.length === 0 ? null : Math.max(...times), failed: samples.reduce((sum, { writesFailed }) => sum + writesFailed, 0) }
+  return samples.length === 0
+    ? null
+    : {
+        measuredMs: samples.reduce((sum, { intervalMs }) => sum + intervalMs, 0),
+        slowestMs: times.length === 0 ? null : Math.max(...times),
+        failed: samples.reduce((sum, { writesFailed }) => sum + writesFailed, 0),
+      }
 }
 
 /** The words that follow `quorate cluster shards NAME`. */

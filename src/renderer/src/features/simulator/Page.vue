@@ -17,7 +17,14 @@ const simulator = useSimulator()
       <h1><FlaskConical :size="18" aria-hidden="true" /> {{ t('simulator.title') }}</h1>
       <p class="intro">{{ t('simulator.intro') }}</p>
     </header>
-    <Tabs v-model="simulator.tab" :label="t('simulator.title')" :tabs="[{ id: 'run', text: t('compare.oneRun') }, { id: 'compare', text: t('compare.title') }]">
+    <Tabs
+      v-model="simulator.tab"
+      :label="t('simulator.title')"
+      :tabs="[
+        { id: 'run', text: t('compare.oneRun') },
+        { id: 'compare', text: t('compare.title') },
+      ]"
+    >
       <template #run><OneRun /></template>
       <template #compare><SideBySide /></template>
     </Tabs>
@@ -25,9 +32,30 @@ const simulator = useSimulator()
 </template>
 
 <style scoped>
-.page { position: relative; padding: var(--space-3) var(--space-4) var(--space-4); height: 100%; overflow: auto; }
-header { display: flex; align-items: center; gap: var(--space-4); }
-h1 { display: flex; flex: none; align-items: center; gap: var(--space-2); }
-.intro { color: var(--text-3); font-size: var(--text-s); }
-@media (min-height: 800px) and (min-width: 1181px) { .page { scroll-padding-top: 170px; } }
+.page {
+  position: relative;
+  padding: var(--space-3) var(--space-4) var(--space-4);
+  height: 100%;
+  overflow: auto;
+}
+header {
+  display: flex;
+  align-items: center;
+  gap: var(--space-4);
+}
+h1 {
+  display: flex;
+  flex: none;
+  align-items: center;
+  gap: var(--space-2);
+}
+.intro {
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
+@media (min-height: 800px) and (min-width: 1181px) {
+  .page {
+    scroll-padding-top: 170px;
+  }
+}
 </style>

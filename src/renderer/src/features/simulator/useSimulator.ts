@@ -4,7 +4,14 @@ import { computed, onScopeDispose, ref, shallowRef } from 'vue'
 import type { FaultEvent, SimulationPlan } from '../../../../sim'
 import { FIRST_CHOICES, planOf, type Choices } from '../../composables/simulation/choices'
 import { SimulatorLink } from '../../composables/simulation/link'
-import { ORIGIN_MS as originMs, type Branch, type FromSimulator, type ShortestRun, type SimulatorFrame, type ToSimulator } from '../../composables/simulation/messages'
+import {
+  ORIGIN_MS as originMs,
+  type Branch,
+  type FromSimulator,
+  type ShortestRun,
+  type SimulatorFrame,
+  type ToSimulator,
+} from '../../composables/simulation/messages'
 import { usePlayer } from '../../composables/simulation/player'
 
 /** Where the run came from: its choices alone, or more. */
@@ -27,8 +34,16 @@ export const useSimulator = defineStore('simulator', () => {
   const origin = ref<Origin>(DRAWN)
   const atEnd = computed(() => frame.value !== null && frame.value.isDone && frame.value.nowMs >= frame.value.seenToMs)
   const link = new SimulatorLink(receive)
-  const player = usePlayer({ show: (atMs) => { link.goTo(atMs) }, isBusy: () => !link.isIdle, shownMs: () => frame.value?.nowMs ?? 0 })
-  onScopeDispose(() => { link.end() })
+  const player = usePlayer({
+    show: (atMs) => {
+      link.goTo(atMs)
+    },
+    isBusy: () => !link.isIdle,
+    shownMs: () => frame.value?.nowMs ?? 0,
+  })
+  onScopeDispose(() => {
+    link.end()
+  })
 
   function receive(message: FromSimulator): void {
     if (message.kind === 'explained') {
@@ -62,9 +77,23 @@ export const useSimulator = defineStore('simulator', () => {
     begin({ kind: 'open', plan, originMs })
   }
   return {
-    tab, isBegun, choices, frame, branches, failure, shortest, isExplaining, origin, originMs, isPlaying: player.isPlaying, speed: player.speed, pause,
+    tab,
+    isBegun,
+    choices,
+    frame,
+    branches,
+    failure,
+    shortest,
+    isExplaining,
+    origin,
+    originMs,
+    isPlaying: player.isPlaying,
+    speed: player.speed,
+    pause,
     /** What the choices make. */
-    start: (): void => { open(planOf(choices.value), { ...DRAWN, isBeyond: choices.value.beyond }) },
+    start: (): void => {
+      open(planOf(choices.value), { ...DRAWN, isBeyond: choices.value.beyond })
+    },
     /** A run of the comparison. */
     openAt: (plan: SimulationPlan, atMs: number): void => {
       frame.value = null
@@ -73,18 +102,40 @@ export const useSimulator = defineStore('simulator', () => {
       open(plan, DRAWN)
       link.goTo(atMs)
     },
-    openShortest: (): void => { if (shortest.value) open(shortest.value.plan, { ...origin.value, isShortened: true }) },
-    play: (): void => { if (frame.value) player.play(atEnd.value ? 0 : frame.value.nowMs) },
-    step: (): void => { player.pause(); link.ask({ kind: 'step' }) },
-    goTo: (atMs: number): void => { link.goTo(atMs) },
-    inject: (fault: FaultEvent): void => { shortest.value = null; link.ask({ kind: 'inject', fault }) },
-    show: (number: number): void => { shortest.value = null; link.ask({ kind: 'switch', number }) },
-    explain: (): void => { isExplaining.value = true; link.ask({ kind: 'explain' }) },
+    openShortest: (): void => {
+      if (shortest.value) open(shortest.value.plan, { ...origin.value, isShortened: true })
+    },
+    play: (): void => {
+      if (frame.value) player.play(atEnd.value ? 0 : frame.value.nowMs)
+    },
+    step: (): void => {
+      player.pause()
+      link.ask({ kind: 'step' })
+    },
+    goTo: (atMs: number): void => {
+      link.goTo(atMs)
+    },
+    inject: (fault: FaultEvent): void => {
+      shortest.value = null
+      link.ask({ kind: 'inject', fault })
+    },
+    show: (number: number): void => {
+      shortest.value = null
+      link.ask({ kind: 'switch', number })
+    },
+    explain: (): void => {
+      isExplaining.value = true
+      link.ask({ kind: 'explain' })
+    },
     /** Gives up the search for the shortest run. */
     stopExplaining: (): void => {
       const now = frame.value
       if (!now) return
-      begin({ kind: 'reopen', branches: branches.value.map(({ name, plan, isShown }) => ({ name, plan, isShown })), originMs })
+      begin({
+        kind: 'reopen',
+        branches: branches.value.map(({ name, plan, isShown }) => ({ name, plan, isShown })),
+        originMs,
+      })
       link.ask({ kind: 'go-to', atMs: now.nowMs })
     },
   }

@@ -20,31 +20,91 @@ function textOf({ id, unit }: Assumption & { kind: 'slider' }): string {
   <section class="assumptions" :aria-label="say('assumptions')">
     <header>
       <h2>{{ say('assumptions') }}</h2>
-      <Button v-if="halfOf(scenario, settings) !== 'holds'" size="s" @press="emit('turn')"><template #icon><RotateCcw :size="13" aria-hidden="true" /></template>{{ say('restore') }}</Button>
-      <Button v-else-if="!isSearch(scenario)" size="s" :title="say(scenario.breaks.says)" @press="emit('turn')"><template #icon><Unlink :size="13" aria-hidden="true" /></template>{{ say('takeAway') }}</Button>
+      <Button v-if="halfOf(scenario, settings) !== 'holds'" size="s" @press="emit('turn')"
+        ><template #icon><RotateCcw :size="13" aria-hidden="true" /></template>{{ say('restore') }}</Button
+      >
+      <Button v-else-if="!isSearch(scenario)" size="s" :title="say(scenario.breaks.says)" @press="emit('turn')"
+        ><template #icon><Unlink :size="13" aria-hidden="true" /></template>{{ say('takeAway') }}</Button
+      >
     </header>
     <ul>
-      <li v-for="each of scenario.assumptions" :key="`${scenario.id} ${each.id}`" :class="{ changed: settings[each.id] !== each.value }">
+      <li
+        v-for="each of scenario.assumptions"
+        :key="`${scenario.id} ${each.id}`"
+        :class="{ changed: settings[each.id] !== each.value }"
+      >
         <component :is="each.kind === 'switch' ? 'label' : 'div'" class="row">
           <span class="name">{{ say(each.label) }}<small v-if="each.hint">{{ say(each.hint) }}</small></span>
-          <Switch v-if="each.kind === 'switch'" :model-value="settings[each.id] === true" :label="say(each.label)" @update:model-value="set(each.id, $event)" />
+          <Switch
+            v-if="each.kind === 'switch'"
+            :model-value="settings[each.id] === true"
+            :label="say(each.label)"
+            @update:model-value="set(each.id, $event)"
+          />
           <span v-else-if="each.kind === 'slider'" class="value tabular">{{ textOf(each) }}</span>
         </component>
-        <Slider v-if="each.kind === 'slider'" :model-value="Number(settings[each.id])" :label="say(each.label)" :min="each.min" :max="each.atMost ? Number(settings[each.atMost]) : each.max" :step="each.step" :text="textOf(each)" @update:model-value="set(each.id, $event)" />
-        <Select v-else-if="each.kind === 'choice'" :model-value="String(settings[each.id])" :label="say(each.label)" :options="each.options.map(({ value, label }) => ({ value, text: say(label) }))" @update:model-value="set(each.id, $event)" />
+        <Slider
+          v-if="each.kind === 'slider'"
+          :model-value="Number(settings[each.id])"
+          :label="say(each.label)"
+          :min="each.min"
+          :max="each.atMost ? Number(settings[each.atMost]) : each.max"
+          :step="each.step"
+          :text="textOf(each)"
+          @update:model-value="set(each.id, $event)"
+        />
+        <Select
+          v-else-if="each.kind === 'choice'"
+          :model-value="String(settings[each.id])"
+          :label="say(each.label)"
+          :options="each.options.map(({ value, label }) => ({ value, text: say(label) }))"
+          @update:model-value="set(each.id, $event)"
+        />
       </li>
     </ul>
   </section>
 </template>
 
 <style scoped>
-header { display: flex; align-items: center; justify-content: space-between; min-height: var(--control-s); margin-bottom: var(--space-2); }
-ul { border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); overflow: clip; }
-li { display: grid; grid-template-columns: minmax(0, 1fr); gap: 2px; padding: 6px var(--space-3); }
-li + li { border-top: 1px solid var(--line); }
-.changed { box-shadow: inset 3px 0 var(--state-risk); }
-.row { display: flex; align-items: center; gap: var(--space-2); }
-.name { flex: 1; font-weight: var(--weight-medium); }
-small { display: block; }
-.value { color: var(--text-2); white-space: nowrap; }
+header {
+  display: flex;
+  align-items: center;
+  justify-content: space-between;
+  min-height: var(--control-s);
+  margin-bottom: var(--space-2);
+}
+ul {
+  border: 1px solid var(--line);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+  overflow: clip;
+}
+li {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: 2px;
+  padding: 6px var(--space-3);
+}
+li + li {
+  border-top: 1px solid var(--line);
+}
+.changed {
+  box-shadow: inset 3px 0 var(--state-risk);
+}
+.row {
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
+}
+.name {
+  flex: 1;
+  font-weight: var(--weight-medium);
+}
+small {
+  display: block;
+}
+.value {
+  color: var(--text-2);
+  white-space: nowrap;
+}
 </style>

@@ -31,19 +31,34 @@ const left = computed(() => SCENARIOS.filter((each) => !amiss.value.includes(eac
 const isLink = computed(() => /^\s*quorate:/i.test(query.value))
 const found = computed(() => {
   const words = isLink.value ? [] : query.value.toLowerCase().split(/\s+/)
-  return { all: SCENARIOS, notRun: left.value, toLookAt: amiss.value }[filter.value]
-    .filter(({ id, number, title, formula, chapter }) => words.every((word) => `${id} ${number} ${title.en} ${title.zh} ${formula} ${say(CHAPTERS[chapter])}`.toLowerCase().includes(word)))
+  return { all: SCENARIOS, notRun: left.value, toLookAt: amiss.value }[filter.value].filter(
+    ({ id, number, title, formula, chapter }) =>
+      words.every((word) =>
+        `${id} ${number} ${title.en} ${title.zh} ${formula} ${say(CHAPTERS[chapter])}`.toLowerCase().includes(word),
+      ),
+  )
 })
-const chaptersOf = (among: readonly Scenario[]) => Object.entries(CHAPTERS)
-  .map(([id, title], at) => ({ id, number: at + 1, title: say(title), scenarios: among.filter(({ chapter }) => chapter === id) })).filter(({ scenarios }) => scenarios.length > 0)
+const chaptersOf = (among: readonly Scenario[]) =>
+  Object.entries(CHAPTERS)
+    .map(([id, title], at) => ({
+      id,
+      number: at + 1,
+      title: say(title),
+      scenarios: among.filter(({ chapter }) => chapter === id),
+    }))
+    .filter(({ scenarios }) => scenarios.length > 0)
 const focused = computed(() => found.value.find(({ id }) => id === focusedId.value) ?? found.value[0])
 
-const links = (): HTMLElement[] => [...root.value?.querySelectorAll<HTMLElement>('[data-card]') ?? []]
-const focus = (id?: string): void => links().find(({ dataset }) => dataset['card'] === id)?.focus()
+const links = (): HTMLElement[] => [...(root.value?.querySelectorAll<HTMLElement>('[data-card]') ?? [])]
+const focus = (id?: string): void =>
+  links()
+    .find(({ dataset }) => dataset['card'] === id)
+    ?.focus()
 function walk(direction: 'up' | 'down' | 'left' | 'right'): void {
   const from = focused.value
   if (!from || !links().some((link) => link.parentElement?.contains(document.activeElement))) return focus(from?.id)
-  if (direction === 'up' || direction === 'down') return focus(found.value[found.value.indexOf(from) + (direction === 'up' ? -1 : 1)]?.id)
+  if (direction === 'up' || direction === 'down')
+    return focus(found.value[found.value.indexOf(from) + (direction === 'up' ? -1 : 1)]?.id)
   const points = new Map(links().map((link) => [link.dataset['card'] ?? '', link.getBoundingClientRect()]))
   const beside = [...points].filter(([id, { x }]) => id === from.id || Math.abs(x - (points.get(from.id)?.x ?? 0)) > 1)
   focus(nextInDirection(new Map(beside), from.id, direction))
@@ -63,15 +78,33 @@ function present(id = ''): void {
   if (first) emit('present', first)
 }
 // A link that comes whole was pasted, and opens at once. A typed one waits for Enter.
-watch(query, (now, before) => { if (isLink.value && now.length - before.length > 'quorate:'.length) take() })
+watch(query, (now, before) => {
+  if (isLink.value && now.length - before.length > 'quorate:'.length) take()
+})
 onMounted(() => focus(props.lastId ?? undefined))
-useKeys(() => say('title'), () => [
-  { keys: 'ArrowDown', shown: 'ArrowUp ArrowDown ArrowLeft ArrowRight', text: say('walk'), run: () => walk('down') },
-  { keys: 'Enter', text: say('openCard'), shownOnly: true, run: () => undefined },
-  { keys: 'R', text: say('runCard'), run: () => store.run(focused.value ? [focused.value] : []) },
-  { keys: 'F', text: say('presentChapter'), run: () => present(SCENARIOS.find(({ chapter }) => chapter === focused.value?.chapter)?.id) },
-])
-useKeys('', ([['ArrowUp', 'up'], ['ArrowLeft', 'left'], ['ArrowRight', 'right']] as const).map(([keys, direction]) => ({ keys, text: '', run: () => walk(direction) })))
+useKeys(
+  () => say('title'),
+  () => [
+    { keys: 'ArrowDown', shown: 'ArrowUp ArrowDown ArrowLeft ArrowRight', text: say('walk'), run: () => walk('down') },
+    { keys: 'Enter', text: say('openCard'), shownOnly: true, run: () => undefined },
+    { keys: 'R', text: say('runCard'), run: () => store.run(focused.value ? [focused.value] : []) },
+    {
+      keys: 'F',
+      text: say('presentChapter'),
+      run: () => present(SCENARIOS.find(({ chapter }) => chapter === focused.value?.chapter)?.id),
+    },
+  ],
+)
+useKeys(
+  '',
+  (
+    [
+      ['ArrowUp', 'up'],
+      ['ArrowLeft', 'left'],
+      ['ArrowRight', 'right'],
+    ] as const
+  ).map(([keys, direction]) => ({ keys, text: '', run: () => walk(direction) })),
+)
 </script>
 
 <template>
@@ -79,30 +112,67 @@ useKeys('', ([['ArrowUp', 'up'], ['ArrowLeft', 'left'], ['ArrowRight', 'right']]
     <header>
       <h1>{{ say('title') }}</h1>
       <p class="faint wide">{{ say('intro') }}</p>
-      <Button @press="openFile"><template #icon><FolderOpen :size="14" aria-hidden="true" /></template>{{ say('openFile') }}</Button>
-      <DropdownMenu :entries="chaptersOf(SCENARIOS).map(({ number, title, scenarios }) => ({ id: scenarios[0]?.id ?? '', text: `${number}. ${title}` }))" @choose="present">
-        <template #trigger><Button><template #icon><Presentation :size="14" aria-hidden="true" /></template>{{ say('presentChapter') }}</Button></template>
+      <Button @press="openFile"
+        ><template #icon><FolderOpen :size="14" aria-hidden="true" /></template>{{ say('openFile') }}</Button
+      >
+      <DropdownMenu
+        :entries="
+          chaptersOf(SCENARIOS).map(({ number, title, scenarios }) => ({
+            id: scenarios[0]?.id ?? '',
+            text: `${number}. ${title}`,
+          }))
+        "
+        @choose="present"
+      >
+        <template #trigger
+          ><Button
+            ><template #icon><Presentation :size="14" aria-hidden="true" /></template
+            >{{ say('presentChapter') }}</Button
+          ></template
+        >
       </DropdownMenu>
-      <Button v-if="store.queue.length > 0" @press="store.stop"><template #icon><Square :size="14" aria-hidden="true" /></template>{{ say('stop') }}</Button>
+      <Button v-if="store.queue.length > 0" @press="store.stop"
+        ><template #icon><Square :size="14" aria-hidden="true" /></template>{{ say('stop') }}</Button
+      >
       <Button v-else variant="primary" @press="store.run(left.length > 0 ? left : SCENARIOS)">
-        <template #icon><Play :size="14" aria-hidden="true" /></template>{{ say(left.length % SCENARIOS.length === 0 ? 'runAll' : 'runLeft') }}
+        <template #icon><Play :size="14" aria-hidden="true" /></template
+        >{{ say(left.length % SCENARIOS.length === 0 ? 'runAll' : 'runLeft') }}
       </Button>
     </header>
     <div class="line">
-      <StateMark bare :state="amiss.length > 0 ? 'at-risk' : left.length > 0 ? 'unknown' : 'quorate'" aria-hidden="true" />
+      <StateMark
+        bare
+        :state="amiss.length > 0 ? 'at-risk' : left.length > 0 ? 'unknown' : 'quorate'"
+        aria-hidden="true"
+      />
       <p class="wide" role="status">
-        <b v-if="left.length < SCENARIOS.length">{{ say('standing', { n: standing.length, all: SCENARIOS.length }) }}</b>
-        {{ amiss.length > 0 ? say('amiss', { numbers: amiss.map(({ number }) => number).join(', ') }) : '' }} {{ left.length > 0 ? say('left', { n: left.length }) : '' }}
+        <b v-if="left.length < SCENARIOS.length">{{
+          say('standing', { n: standing.length, all: SCENARIOS.length })
+        }}</b>
+        {{ amiss.length > 0 ? say('amiss', { numbers: amiss.map(({ number }) => number).join(', ') }) : '' }}
+        {{ left.length > 0 ? say('left', { n: left.length }) : '' }}
       </p>
-      <Segmented v-model="filter" :label="say('show')" :options="(['all', 'notRun', 'toLookAt'] as const).map((value) => ({ value, text: say(value) }))" />
-      <div class="find"><TextInput v-model="query" type="search" :label="say('find')" :placeholder="say('find')" @enter="take" /></div>
+      <Segmented
+        v-model="filter"
+        :label="say('show')"
+        :options="(['all', 'notRun', 'toLookAt'] as const).map((value) => ({ value, text: say(value) }))"
+      />
+      <div class="find">
+        <TextInput v-model="query" type="search" :label="say('find')" :placeholder="say('find')" @enter="take" />
+      </div>
     </div>
     <EmptyState v-if="found.length === 0" :title="say('noCard')" />
     <div v-else class="chapters">
       <section v-for="chapter of chaptersOf(found)" :key="chapter.id">
         <h2><span>{{ chapter.number }}</span> {{ chapter.title }}</h2>
         <ul>
-          <Card v-for="scenario of chapter.scenarios" :key="scenario.id" :scenario="scenario" :is-current="scenario === focused" @focusin="focusedId = scenario.id" />
+          <Card
+            v-for="scenario of chapter.scenarios"
+            :key="scenario.id"
+            :scenario="scenario"
+            :is-current="scenario === focused"
+            @focusin="focusedId = scenario.id"
+          />
         </ul>
       </section>
       <section class="legend">
@@ -116,16 +186,54 @@ useKeys('', ([['ArrowUp', 'up'], ['ArrowLeft', 'left'], ['ArrowRight', 'right']]
 </template>
 
 <style scoped>
-.cards { position: relative; flex: 1; min-height: 0; padding: var(--space-3) var(--space-4); overflow: auto; }
-header, .line { display: flex; align-items: center; gap: var(--space-2); margin-bottom: var(--space-2); }
-.wide { flex: 1; }
-.find { width: 220px; }
-b { font-weight: var(--weight-strong); }
-.chapters { columns: 290px; column-gap: var(--space-3); }
-section { break-inside: avoid; }
-h2 { padding: var(--space-2) 0; }
-h2 span { margin-right: var(--space-1); color: var(--text-3); font-weight: var(--weight-normal); }
-.legend { color: var(--text-2); font-size: var(--text-s); }
-.legend p { display: flex; gap: var(--space-2); margin-bottom: var(--space-2); }
-.legend svg { margin-top: 2px; }
+.cards {
+  position: relative;
+  flex: 1;
+  min-height: 0;
+  padding: var(--space-3) var(--space-4);
+  overflow: auto;
+}
+header,
+.line {
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
+  margin-bottom: var(--space-2);
+}
+.wide {
+  flex: 1;
+}
+.find {
+  width: 220px;
+}
+b {
+  font-weight: var(--weight-strong);
+}
+.chapters {
+  columns: 290px;
+  column-gap: var(--space-3);
+}
+section {
+  break-inside: avoid;
+}
+h2 {
+  padding: var(--space-2) 0;
+}
+h2 span {
+  margin-right: var(--space-1);
+  color: var(--text-3);
+  font-weight: var(--weight-normal);
+}
+.legend {
+  color: var(--text-2);
+  font-size: var(--text-s);
+}
+.legend p {
+  display: flex;
+  gap: var(--space-2);
+  margin-bottom: var(--space-2);
+}
+.legend svg {
+  margin-top: 2px;
+}
 </style>

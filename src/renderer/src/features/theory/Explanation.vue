@@ -10,8 +10,16 @@ const SHORT_CHARACTERS_MAX = 18
 </script>
 
 <template>
-  <article :key="scenario.id" :class="{ slide }" tabindex="0" :aria-label="say('explanation')" :aria-live="slide ? 'polite' : undefined">
-    <code :class="{ short: scenario.formula.length <= SHORT_CHARACTERS_MAX }"><template v-for="part of scenario.formula.split(/(?<=::)/)" :key="part">{{ part }}<wbr></template></code>
+  <article
+    :key="scenario.id"
+    :class="{ slide }"
+    tabindex="0"
+    :aria-label="say('explanation')"
+    :aria-live="slide ? 'polite' : undefined"
+  >
+    <code :class="{ short: scenario.formula.length <= SHORT_CHARACTERS_MAX }"
+      ><template v-for="part of scenario.formula.split(/(?<=::)/)" :key="part">{{ part }}<wbr /></template
+    ></code>
     <template v-if="slide === null">
       <p v-for="(paragraph, at) of scenario.explanation" :key="at">{{ say(paragraph) }}</p>
       <small>{{ say('source', { source: scenario.source }) }}</small>
@@ -22,10 +30,33 @@ const SHORT_CHARACTERS_MAX = 18
 </template>
 
 <style scoped>
-article { display: flex; flex-direction: column; gap: var(--space-3); padding-bottom: var(--space-4); overflow-y: auto; mask-image: linear-gradient(to top, transparent, black var(--space-4)); }
-article:focus-visible { outline-offset: -2px; }
-code { font-size: var(--text-l); font-weight: var(--weight-medium); overflow-wrap: anywhere; }
-code.short { font-size: var(--figure-l); }
-p { color: var(--text-2); font-size: 0.875rem; line-height: 1.55; }
-.slide p { color: var(--text-1); font-size: var(--text-l); line-height: 1.45; }
+article {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+  padding-bottom: var(--space-4);
+  overflow-y: auto;
+  mask-image: linear-gradient(to top, transparent, black var(--space-4));
+}
+article:focus-visible {
+  outline-offset: -2px;
+}
+code {
+  font-size: var(--text-l);
+  font-weight: var(--weight-medium);
+  overflow-wrap: anywhere;
+}
+code.short {
+  font-size: var(--figure-l);
+}
+p {
+  color: var(--text-2);
+  font-size: 0.875rem;
+  line-height: 1.55;
+}
+.slide p {
+  color: var(--text-1);
+  font-size: var(--text-l);
+  line-height: 1.45;
+}
 </style>

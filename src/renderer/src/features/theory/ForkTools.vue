@@ -15,16 +15,34 @@ const emit = defineEmits<{ fork: [fault: Fork]; undo: [] }>()
 const { t } = useI18n()
 const { say } = useWords()
 /** The members that all sides have. */
-const ids = computed(() => (props.frames[0]?.nodes ?? []).map(({ id }) => id).filter((id) => props.frames.every(({ nodes }) => nodes.some((node) => node.id === id))))
+const ids = computed(() =>
+  (props.frames[0]?.nodes ?? [])
+    .map(({ id }) => id)
+    .filter((id) => props.frames.every(({ nodes }) => nodes.some((node) => node.id === id))),
+)
 const shards = computed(() => props.run.verdict.trial.sides[0]?.shards)
-const wordsOf = (fault: Fork): string => (isOfShards(fault) ? say('inGroup', { fault: say(`${fault.whom.who}Fault`), n: fault.whom.group }) : inWords(faultPhrase(fault), t))
+const wordsOf = (fault: Fork): string =>
+  isOfShards(fault)
+    ? say('inGroup', { fault: say(`${fault.whom.who}Fault`), n: fault.whom.group })
+    : inWords(faultPhrase(fault), t)
 const faults = computed(() => props.run.forks.map((fault) => `${clockOf(fault.atMs)} ${wordsOf(fault)}`).join(' · '))
 </script>
 
 <template>
   <Panel v-if="isOpen">
     <GroupFaultTools v-if="shards" :film="shards" :now-ms="nowMs" @inject="emit('fork', $event)" />
-    <FaultTools v-else :ids="ids" :now-ms="nowMs" :disabled="nowMs >= run.endMs" :selected="null" :hint="say('forkHint')" @inject="emit('fork', $event)" />
+    <FaultTools
+      v-else
+      :ids="ids"
+      :now-ms="nowMs"
+      :disabled="nowMs >= run.endMs"
+      :selected="null"
+      :hint="say('forkHint')"
+      @inject="emit('fork', $event)"
+    />
   </Panel>
-  <Notice v-if="faults">{{ say('forked', { faults }) }}<template #actions><Button size="s" @press="emit('undo')">{{ say('unfork') }}</Button></template></Notice>
+  <Notice v-if="faults"
+    >{{ say('forked', { faults })
+    }}<template #actions><Button size="s" @press="emit('undo')">{{ say('unfork') }}</Button></template></Notice
+  >
 </template>

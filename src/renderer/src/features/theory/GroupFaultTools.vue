@@ -16,19 +16,49 @@ const who = ref<keyof typeof KINDS>('leader')
 const group = ref('1')
 const lastsSeconds = ref(2)
 /** A group that starts may have no members yet. */
-const ids = computed(() => props.film.frames.findLast(({ atMs }) => atMs <= props.nowMs)?.groups.filter(({ state }) => state !== 'starting').map(({ id }) => String(id)) ?? [])
+const ids = computed(
+  () =>
+    props.film.frames
+      .findLast(({ atMs }) => atMs <= props.nowMs)
+      ?.groups.filter(({ state }) => state !== 'starting')
+      .map(({ id }) => String(id)) ?? [],
+)
 const atMs = computed(() => Math.ceil(props.nowMs))
 const isOver = computed(() => atMs.value >= props.film.faultsUntilMs)
 const disabled = computed(() => isOver.value || ids.value.length === 0)
-watch(ids, () => { if (!ids.value.includes(group.value)) group.value = ids.value[0] ?? '1' }, { immediate: true })
+watch(
+  ids,
+  () => {
+    if (!ids.value.includes(group.value)) group.value = ids.value[0] ?? '1'
+  },
+  { immediate: true },
+)
 function inject(): void {
-  emit('inject', { kind: KINDS[who.value], whom: { group: Number(group.value), who: who.value }, atMs: atMs.value, untilMs: atMs.value + lastsSeconds.value * 1_000 })
+  emit('inject', {
+    kind: KINDS[who.value],
+    whom: { group: Number(group.value), who: who.value },
+    atMs: atMs.value,
+    untilMs: atMs.value + lastsSeconds.value * 1_000,
+  })
 }
 </script>
 
 <template>
-  <ForkForm v-model="lastsSeconds" :seconds-max="10" :disabled="disabled" :hint="isOver ? t('simulator.fork.over') : say(disabled ? 'groupsStart' : 'groupForkHint')" @inject="inject">
-    <Field :label="t('simulator.fork.fault')"><Select v-model="who" :options="(['leader', 'majority', 'all'] as const).map((value) => ({ value, text: say(`${value}Fault`) }))" :disabled="disabled" /></Field>
-    <Field :label="say('group')"><Select v-model="group" :options="ids.map((value) => ({ value, text: value }))" :disabled="disabled" /></Field>
+  <ForkForm
+    v-model="lastsSeconds"
+    :seconds-max="10"
+    :disabled="disabled"
+    :hint="isOver ? t('simulator.fork.over') : say(disabled ? 'groupsStart' : 'groupForkHint')"
+    @inject="inject"
+  >
+    <Field :label="t('simulator.fork.fault')"
+      ><Select
+        v-model="who"
+        :options="(['leader', 'majority', 'all'] as const).map((value) => ({ value, text: say(`${value}Fault`) }))"
+        :disabled="disabled"
+    /></Field>
+    <Field :label="say('group')"
+      ><Select v-model="group" :options="ids.map((value) => ({ value, text: value }))" :disabled="disabled"
+    /></Field>
   </ForkForm>
 </template>

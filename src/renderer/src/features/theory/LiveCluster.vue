@@ -27,9 +27,28 @@ const links = computed(() => drawingLinks(derivation.value, [], t, locale.value)
 </template>
 
 <style scoped>
-.live { display: flex; flex-direction: column; height: 100%; overflow: auto; }
-.live > * { flex: none; }
-p { display: flex; align-items: center; gap: var(--space-2); min-height: 48px; padding: var(--space-1) var(--space-3); }
-.live > .members { position: relative; flex: 1; min-height: 240px; }
-.members > svg { position: absolute; }
+.live {
+  display: flex;
+  flex-direction: column;
+  height: 100%;
+  overflow: auto;
+}
+.live > * {
+  flex: none;
+}
+p {
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
+  min-height: 48px;
+  padding: var(--space-1) var(--space-3);
+}
+.live > .members {
+  position: relative;
+  flex: 1;
+  min-height: 240px;
+}
+.members > svg {
+  position: absolute;
+}
 </style>

@@ -46,7 +46,8 @@ const half = computed(() => halfOf(props.scenario, props.shared.settings))
 
 function ask(): void {
   film.pause()
-  if (!needsProcesses(props.scenario)) made.ask(props.scenario, { half: half.value ?? 'holds', seed: props.shared.seed, settings: props.shared.settings })
+  if (!needsProcesses(props.scenario))
+    made.ask(props.scenario, { half: half.value ?? 'holds', seed: props.shared.seed, settings: props.shared.settings })
 }
 function change(given: Settings, seed = props.shared.seed): void {
   const { settings } = sensible(props.scenario, given)
@@ -58,9 +59,16 @@ function show(wanted: Half): void {
   else change(settingsOf(props.scenario, wanted))
 }
 const turn = (): void => show(half.value === 'holds' ? 'breaks' : 'holds')
-const anotherSeed = (): void => change(props.shared.settings, 1 + ((props.shared.seed + Math.floor(Math.random() * (DRAWN_SEED_MAX - 1))) % DRAWN_SEED_MAX))
+const anotherSeed = (): void =>
+  change(
+    props.shared.settings,
+    1 + ((props.shared.seed + Math.floor(Math.random() * (DRAWN_SEED_MAX - 1))) % DRAWN_SEED_MAX),
+  )
 function unveiled<Values extends unknown[]>(act: (...values: Values) => void): (...values: Values) => void {
-  return (...values) => { isVeiled.value = false; act(...values) }
+  return (...values) => {
+    isVeiled.value = false
+    act(...values)
+  }
 }
 const [play, step, seek] = [unveiled(() => film.play()), unveiled(film.step), unveiled(film.seek)]
 const answer = unveiled((option: number | null) => {
@@ -78,25 +86,38 @@ const goReal = unveiled(() => {
   film.pause()
   wantsProcesses.value = canBeReal.value
 })
-const offeredKeys = computed(() => [...(isReal.value ? [] : [say('filmKeys')]), ...(isReal.value || canBeReal.value ? [say('realKey')] : [])].join(' · '))
+const offeredKeys = computed(() =>
+  [...(isReal.value ? [] : [say('filmKeys')]), ...(isReal.value || canBeReal.value ? [say('realKey')] : [])].join(
+    ' · ',
+  ),
+)
 const guessText = computed(() => {
   const { options, answer: right } = props.scenario.guess
   const [guess, truth] = [options[guessed.value ?? -1], options[right]]
-  return guess && truth ? say(guess === truth ? 'guessedRight' : 'guessedWrong', { guess: say(guess), answer: say(truth) }) : null
+  return guess && truth
+    ? say(guess === truth ? 'guessedRight' : 'guessedWrong', { guess: say(guess), answer: say(truth) })
+    : null
 })
 
-watch(() => props.shared, ({ id, half: linked }) => {
-  isVeiled.value = props.isFresh && (props.slide !== null || !store.seen.has(id))
-  guessed.value = null
-  wantsProcesses.value = false
-  isForking.value = false
-  showsSearch.value = false
-  ask()
-  if (linked === 'breaks' && isSearch(props.scenario)) show('breaks')
-}, { immediate: true })
-watch(() => props.slide, (slide) => {
-  if (slide?.kind === 'holds' || slide?.kind === 'breaks') unveiled(show)(slide.kind)
-})
+watch(
+  () => props.shared,
+  ({ id, half: linked }) => {
+    isVeiled.value = props.isFresh && (props.slide !== null || !store.seen.has(id))
+    guessed.value = null
+    wantsProcesses.value = false
+    isForking.value = false
+    showsSearch.value = false
+    ask()
+    if (linked === 'breaks' && isSearch(props.scenario)) show('breaks')
+  },
+  { immediate: true },
+)
+watch(
+  () => props.slide,
+  (slide) => {
+    if (slide?.kind === 'holds' || slide?.kind === 'breaks') unveiled(show)(slide.kind)
+  },
+)
 watch([run, isVeiled], () => {
   if (!run.value || isVeiled.value) return
   const { scenario, settings, verdict, forks } = run.value
@@ -104,17 +125,32 @@ watch([run, isVeiled], () => {
   store.seen.add(scenario.id)
   if (ran && forks.length === 0) store.note(scenario.id, ran, verdict)
 })
-useKeys(() => say('title'), () => [{ keys: 'B', text: say('otherHalf'), run: unveiled(turn) }])
-useKeys(() => say('title'), () => (isReal.value ? [] : [
-  { keys: 'Space', text: say('play'), run: () => (isPlaying.value ? film.pause() : play()) },
-  ...(props.slide ? [] : [{ keys: 'ArrowRight', shown: 'ArrowLeft ArrowRight', text: say('step'), run: step }]),
-  { keys: 'S', text: say('anotherSeed'), run: anotherSeed },
-  ...(canBeReal.value ? [{ keys: 'R', text: say('runOnReal'), run: goReal }] : []),
-]))
-useKeys('', () => (isReal.value ? [] : [
-  ...(props.slide ? [] : [{ keys: 'ArrowLeft', text: '', run: film.stepBack }]),
-  { keys: 'N', text: '', run: step }, { keys: 'Home', text: '', run: () => seek(0) }, { keys: 'End', text: '', run: () => seek(Infinity) },
-]))
+useKeys(
+  () => say('title'),
+  () => [{ keys: 'B', text: say('otherHalf'), run: unveiled(turn) }],
+)
+useKeys(
+  () => say('title'),
+  () =>
+    isReal.value
+      ? []
+      : [
+          { keys: 'Space', text: say('play'), run: () => (isPlaying.value ? film.pause() : play()) },
+          ...(props.slide ? [] : [{ keys: 'ArrowRight', shown: 'ArrowLeft ArrowRight', text: say('step'), run: step }]),
+          { keys: 'S', text: say('anotherSeed'), run: anotherSeed },
+          ...(canBeReal.value ? [{ keys: 'R', text: say('runOnReal'), run: goReal }] : []),
+        ],
+)
+useKeys('', () =>
+  isReal.value
+    ? []
+    : [
+        ...(props.slide ? [] : [{ keys: 'ArrowLeft', text: '', run: film.stepBack }]),
+        { keys: 'N', text: '', run: step },
+        { keys: 'Home', text: '', run: () => seek(0) },
+        { keys: 'End', text: '', run: () => seek(Infinity) },
+      ],
+)
 </script>
 
 <template>
@@ -125,18 +161,55 @@ useKeys('', () => (isReal.value ? [] : [
       <small v-if="slide">{{ say('slideKeys', { keys: offeredKeys }) }}</small>
     </div>
     <div v-if="isReal" class="right">
-      <OnProcesses :key="scenario.id" class="real" :scenario="scenario" :shared="shared" :was-asked="wantsProcesses" @begin="isVeiled = false" @leave="wantsProcesses = false">
+      <OnProcesses
+        :key="scenario.id"
+        class="real"
+        :scenario="scenario"
+        :shared="shared"
+        :was-asked="wantsProcesses"
+        @begin="isVeiled = false"
+        @leave="wantsProcesses = false"
+      >
         <p v-if="guessText" class="guessed">{{ guessText }}</p>
       </OnProcesses>
       <Guess v-if="isVeiled && slide?.kind !== 'text'" :guess="scenario.guess" :has-verdict="false" @answer="answer" />
     </div>
     <div v-else class="right">
       <div class="tools">
-        <Transport v-if="run && run.endMs > 0" v-model:speed="speed" class="transport" :frame="track" :is-playing="isPlaying" :speeds="[0.05, 0.2, 1]" @play="play" @pause="film.pause" @step="step" @seek="seek" />
+        <Transport
+          v-if="run && run.endMs > 0"
+          v-model:speed="speed"
+          class="transport"
+          :frame="track"
+          :is-playing="isPlaying"
+          :speeds="[0.05, 0.2, 1]"
+          @play="play"
+          @pause="film.pause"
+          @step="step"
+          @seek="seek"
+        />
         <div class="more">
-          <Button size="s" @press="anotherSeed"><template #icon><Dices :size="14" aria-hidden="true" /></template>{{ say('anotherSeed') }}</Button>
-          <Button v-if="run?.endMs" size="s" :aria-expanded="isForking" @press="film.pause(); isForking = !isForking"><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ say('fork') }}</Button>
-          <Button v-if="scenario.real" size="s" :disabled="!canBeReal" :title="say(canBeReal ? 'realHint' : 'notOnReal')" @press="goReal"><template #icon><Cpu :size="14" aria-hidden="true" /></template>{{ say('onReal') }}</Button>
+          <Button size="s" @press="anotherSeed"
+            ><template #icon><Dices :size="14" aria-hidden="true" /></template>{{ say('anotherSeed') }}</Button
+          >
+          <Button
+            v-if="run?.endMs"
+            size="s"
+            :aria-expanded="isForking"
+            @press="
+              film.pause();
+              isForking = !isForking
+            "
+            ><template #icon><GitFork :size="14" aria-hidden="true" /></template>{{ say('fork') }}</Button
+          >
+          <Button
+            v-if="scenario.real"
+            size="s"
+            :disabled="!canBeReal"
+            :title="say(canBeReal ? 'realHint' : 'notOnReal')"
+            @press="goReal"
+            ><template #icon><Cpu :size="14" aria-hidden="true" /></template>{{ say('onReal') }}</Button
+          >
         </div>
       </div>
       <ForkTools v-if="run" :run="run" :frames="frames" :now-ms="nowMs" :is-open="isForking" @fork="fork" @undo="ask" />
@@ -147,33 +220,110 @@ useKeys('', () => (isReal.value ? [] : [
       <Notice v-if="failure !== null" severity="critical">{{ say('broke', { message: failure }) }}</Notice>
       <Guess v-else-if="isVeiled && slide?.kind !== 'text'" :guess="scenario.guess" has-verdict @answer="answer" />
       <div v-else-if="!isVeiled" class="below">
-        <VerdictPanel v-show="!slide || !showsSearch" :verdict="run?.verdict ?? null" :progress="progress" :can-seek="Boolean(run?.endMs)" @seek="seek"><p v-if="guessText" class="guessed">{{ guessText }}</p></VerdictPanel>
-        <SearchPanel v-if="isSearch(scenario)" v-show="!slide || showsSearch" ref="search" :key="scenario.id" class="search" :scenario="scenario" :seed="shared.seed" />
+        <VerdictPanel
+          v-show="!slide || !showsSearch"
+          :verdict="run?.verdict ?? null"
+          :progress="progress"
+          :can-seek="Boolean(run?.endMs)"
+          @seek="seek"
+          ><p v-if="guessText" class="guessed">{{ guessText }}</p></VerdictPanel
+        >
+        <SearchPanel
+          v-if="isSearch(scenario)"
+          v-show="!slide || showsSearch"
+          ref="search"
+          :key="scenario.id"
+          class="search"
+          :scenario="scenario"
+          :seed="shared.seed"
+        />
       </div>
     </div>
   </div>
 </template>
 
 <style scoped>
-.scenario { display: grid; flex: 1; grid-template: minmax(0, 1fr) / clamp(264px, 24vw, 440px) minmax(0, 1fr); gap: var(--space-4); min-height: 0; padding: var(--space-3) var(--space-4); }
-.scenario.slide { grid-template-columns: 30vw minmax(0, 1fr); }
-.left, .right { display: flex; flex-direction: column; gap: var(--space-2); min-height: 0; overflow-y: auto; }
-.right > * { flex: none; }
-.text { flex: 1; min-height: 160px; }
-.tools { display: flex; flex-wrap: wrap; gap: var(--space-1) var(--space-3); min-height: 34px; padding: 2px; }
-.transport { flex: 1 1 600px; }
-.transport :deep(.track) { flex-basis: 90px; min-width: 90px; }
-.more { display: flex; align-items: center; gap: var(--space-2); margin-left: auto; }
-.right > .stage { position: relative; flex: 1; min-height: 200px; overflow-y: auto; }
-.right > .real { flex: 1; min-height: 0; }
-.below { display: flex; gap: var(--space-3); max-height: 38%; }
-.below > :first-child { flex: 1; }
-.search { flex: 0 0 28%; }
-.slide .search { flex-grow: 1; }
+.scenario {
+  display: grid;
+  flex: 1;
+  grid-template: minmax(0, 1fr) / clamp(264px, 24vw, 440px) minmax(0, 1fr);
+  gap: var(--space-4);
+  min-height: 0;
+  padding: var(--space-3) var(--space-4);
+}
+.scenario.slide {
+  grid-template-columns: 30vw minmax(0, 1fr);
+}
+.left,
+.right {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-2);
+  min-height: 0;
+  overflow-y: auto;
+}
+.right > * {
+  flex: none;
+}
+.text {
+  flex: 1;
+  min-height: 160px;
+}
+.tools {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-1) var(--space-3);
+  min-height: 34px;
+  padding: 2px;
+}
+.transport {
+  flex: 1 1 600px;
+}
+.transport :deep(.track) {
+  flex-basis: 90px;
+  min-width: 90px;
+}
+.more {
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
+  margin-left: auto;
+}
+.right > .stage {
+  position: relative;
+  flex: 1;
+  min-height: 200px;
+  overflow-y: auto;
+}
+.right > .real {
+  flex: 1;
+  min-height: 0;
+}
+.below {
+  display: flex;
+  gap: var(--space-3);
+  max-height: 38%;
+}
+.below > :first-child {
+  flex: 1;
+}
+.search {
+  flex: 0 0 28%;
+}
+.slide .search {
+  flex-grow: 1;
+}
 /* On a small projector, the sentence on the cluster's state gives its room to the requests. */
 @media (max-height: 800px) {
-  .slide :deep(.run-drawing) { min-height: 200px; }
-  .slide :deep(.run-drawing > .state) { display: none; }
+  .slide :deep(.run-drawing) {
+    min-height: 200px;
+  }
+  .slide :deep(.run-drawing > .state) {
+    display: none;
+  }
 }
-.guessed { margin-left: 26px; color: var(--text-2); }
+.guessed {
+  margin-left: 26px;
+  color: var(--text-2);
+}
 </style>

@@ -18,36 +18,84 @@ const { slide, place, count, begin, end, move } = usePresentation(({ id }) => ch
 const scenario = computed(() => shared.value && scenarioOf(shared.value.id))
 /** The card that has the focus when the cards come back. */
 const lastId = ref<string | null>(null)
-watch(scenario, (now) => {
-  lastId.value = now?.id ?? lastId.value
-  if (slide.value && now !== slide.value.scenario) end()
-}, { immediate: true })
+watch(
+  scenario,
+  (now) => {
+    lastId.value = now?.id ?? lastId.value
+    if (slide.value && now !== slide.value.scenario) end()
+  },
+  { immediate: true },
+)
 onBeforeUnmount(useResults().stop)
 
-useKeys(() => say('title'), () => (slide.value === null ? [] : [
-  { keys: 'ArrowRight', shown: 'ArrowLeft ArrowRight', text: say('slides'), run: () => move(1) },
-  { keys: 'Escape', text: say('endPresenting'), run: end },
-]))
-useKeys('', () => (slide.value === null ? [] : Object.entries({ ArrowLeft: -1, PageUp: -1, PageDown: 1 }).map(([keys, by]) => ({ keys, text: '', run: () => move(by) }))))
+useKeys(
+  () => say('title'),
+  () =>
+    slide.value === null
+      ? []
+      : [
+          { keys: 'ArrowRight', shown: 'ArrowLeft ArrowRight', text: say('slides'), run: () => move(1) },
+          { keys: 'Escape', text: say('endPresenting'), run: end },
+        ],
+)
+useKeys('', () =>
+  slide.value === null
+    ? []
+    : Object.entries({ ArrowLeft: -1, PageUp: -1, PageDown: 1 }).map(([keys, by]) => ({
+        keys,
+        text: '',
+        run: () => move(by),
+      })),
+)
 </script>
 
 <template>
   <div class="theory" :class="{ presenting: slide }">
-    <ScenarioHead v-if="scenario && shared" :scenario="scenario" :shared="shared" :slides="slide && { place, count }" @choose="choose" @present="begin(scenario)" @move="move" @end="end" />
-    <Notice v-if="notes.length > 0" class="notes" severity="warning" dismissible @dismiss="notes = []">{{ notes.map((note) => say(note)).join(' ') }}</Notice>
-    <OneScenario v-if="scenario && shared" :scenario="scenario" :shared="shared" :is-fresh="isFresh" :slide="slide" @change="change" />
+    <ScenarioHead
+      v-if="scenario && shared"
+      :scenario="scenario"
+      :shared="shared"
+      :slides="slide && { place, count }"
+      @choose="choose"
+      @present="begin(scenario)"
+      @move="move"
+      @end="end"
+    />
+    <Notice v-if="notes.length > 0" class="notes" severity="warning" dismissible @dismiss="notes = []">{{
+      notes.map((note) => say(note)).join(' ')
+    }}</Notice>
+    <OneScenario
+      v-if="scenario && shared"
+      :scenario="scenario"
+      :shared="shared"
+      :is-fresh="isFresh"
+      :slide="slide"
+      @change="change"
+    />
     <Cards v-else :last-id="lastId" @choose="choose" @open="open" @present="begin" />
   </div>
 </template>
 
 <style scoped>
-.theory { display: flex; flex-direction: column; height: 100%; background: var(--surface-1); }
-.notes { flex: none; margin: var(--space-3) var(--space-4) 0; overflow-wrap: anywhere; }
+.theory {
+  display: flex;
+  flex-direction: column;
+  height: 100%;
+  background: var(--surface-1);
+}
+.notes {
+  flex: none;
+  margin: var(--space-3) var(--space-4) 0;
+  overflow-wrap: anywhere;
+}
 .presenting {
   --text-s: clamp(13px, 1vw, 24px);
   --text-m: clamp(15px, 1.15vw, 28px);
   --text-l: clamp(19px, 1.6vw, 40px);
   --figure-l: clamp(24px, 2.2vw, 54px);
-  position: fixed; inset: 0; z-index: var(--z-drawer); font-size: var(--text-m);
+  position: fixed;
+  inset: 0;
+  z-index: var(--z-drawer);
+  font-size: var(--text-m);
 }
 </style>

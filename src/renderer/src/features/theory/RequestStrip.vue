@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** All requests of a run in the order of their beginnings, a row for each client. Those during a fault are on a tinted ground. */
+/**
+ * All requests of a run in the order of their beginnings, a row for each client. Those during a fault are on a tinted
+ * ground.
+ */
 import { computed, useTemplateRef, watch } from 'vue'
 import type { Operation } from '../../../../core/checker'
 import type { Finding } from '../../../../theory'
@@ -9,28 +12,52 @@ import { plain, valuesOf, verbOf } from './model'
 import { useWords } from './words'
 
 type Request = Operation & { readonly node: string }
-const props = defineProps<{ operations: readonly Request[]; faults: readonly FaultSeen[]; endMs: number; findings: readonly Finding[]; nowMs: number }>()
+const props = defineProps<{
+  operations: readonly Request[]
+  faults: readonly FaultSeen[]
+  endMs: number
+  findings: readonly Finding[]
+  nowMs: number
+}>()
 const emit = defineEmits<{ seek: [atMs: number]; look: [node: string | null] }>()
 const { say } = useWords()
 const root = useTemplateRef<HTMLElement>('root')
 const clients = computed(() => [...new Set(props.operations.map(({ process }) => process))])
-const marked = computed(() => new Set(props.findings.map(({ reason }) => (reason?.kind === 'history' ? reason.marked : null))))
+const marked = computed(
+  () => new Set(props.findings.map(({ reason }) => (reason?.kind === 'history' ? reason.marked : null))),
+)
 const current = computed(() => props.operations.findLastIndex(({ invokedAt }) => (invokedAt ?? 0) <= props.nowMs))
 
 function answerOf(operation: Request): string {
   if (operation.outcome !== 'ok') return say(operation.outcome === 'fail' ? 'refused' : 'noAnswer')
   return operation.f === 'write' ? '✓' : valuesOf(operation).join(', ') || say('nothing')
 }
-const cells = computed(() => props.operations.map((operation) => {
-  const { f, key, input, invokedAt, node, process } = operation
-  return { operation, atMs: invokedAt ?? 0, row: clients.value.indexOf(process) + 1, asked: `${verbOf(operation)} ${plain(key)}${f === 'write' ? `=${plain(input)}` : ''}`, answer: answerOf(operation), node }
-}))
-const isFaulty = (atMs: number): boolean => props.faults.some(({ what, fromMs, untilMs }) => what.kind !== 'late' && fromMs <= atMs && atMs < (untilMs ?? Infinity))
+const cells = computed(() =>
+  props.operations.map((operation) => {
+    const { f, key, input, invokedAt, node, process } = operation
+    return {
+      operation,
+      atMs: invokedAt ?? 0,
+      row: clients.value.indexOf(process) + 1,
+      asked: `${verbOf(operation)} ${plain(key)}${f === 'write' ? `=${plain(input)}` : ''}`,
+      answer: answerOf(operation),
+      node,
+    }
+  }),
+)
+const isFaulty = (atMs: number): boolean =>
+  props.faults.some(
+    ({ what, fromMs, untilMs }) => what.kind !== 'late' && fromMs <= atMs && atMs < (untilMs ?? Infinity),
+  )
 
-watch([current, () => props.operations, root], () => {
-  const cell = root.value?.querySelector<HTMLElement>('[aria-current="true"]')
-  root.value?.scrollTo({ left: cell ? cell.offsetLeft - root.value.clientWidth * 0.65 : 0 })
-}, { flush: 'post' })
+watch(
+  [current, () => props.operations, root],
+  () => {
+    const cell = root.value?.querySelector<HTMLElement>('[aria-current="true"]')
+    root.value?.scrollTo({ left: cell ? cell.offsetLeft - root.value.clientWidth * 0.65 : 0 })
+  },
+  { flush: 'post' },
+)
 </script>
 
 <template>
@@ -39,9 +66,21 @@ watch([current, () => props.operations, root], () => {
     <template v-for="({ operation, atMs, row, asked, answer, node }, at) of cells" :key="at">
       <i v-if="isFaulty(atMs)" :style="{ gridArea: `1 / ${at + 2} / ${clients.length + 1}` }" />
       <button
-        type="button" :class="{ later: at > current, open: operation.outcome !== 'ok', marked: marked.has(operation.index) && at <= current }" :style="{ gridArea: `${row} / ${at + 2}` }"
-        :aria-current="at === current" :tabindex="at === Math.max(0, current) ? 0 : -1" :title="`${operation.process} · ${node} · ${clockOf(atMs)}`"
-        @click="emit('seek', operation.completedAt ?? atMs)" @pointerenter="emit('look', node)" @pointerleave="emit('look', null)" @focus="emit('look', node)" @blur="emit('look', null)"
+        type="button"
+        :class="{
+          later: at > current,
+          open: operation.outcome !== 'ok',
+          marked: marked.has(operation.index) && at <= current,
+        }"
+        :style="{ gridArea: `${row} / ${at + 2}` }"
+        :aria-current="at === current"
+        :tabindex="at === Math.max(0, current) ? 0 : -1"
+        :title="`${operation.process} · ${node} · ${clockOf(atMs)}`"
+        @click="emit('seek', operation.completedAt ?? atMs)"
+        @pointerenter="emit('look', node)"
+        @pointerleave="emit('look', null)"
+        @focus="emit('look', node)"
+        @blur="emit('look', null)"
       >
         {{ asked }}<span>{{ node }}: {{ (operation.completedAt ?? endMs) <= nowMs ? answer : '…' }}</span>
       </button>
@@ -50,13 +89,58 @@ watch([current, () => props.operations, root], () => {
 </template>
 
 <style scoped>
-.strip { position: relative; display: grid; flex: none; grid-auto-columns: max-content; border-top: 1px solid var(--line); overflow-x: auto; font-size: calc(var(--text-s) - 1px); line-height: 1.2; }
-b { position: sticky; left: 0; z-index: 1; display: flex; grid-column: 1; align-items: center; padding: 0 var(--space-2) 0 var(--space-3); background: var(--surface-2); font-size: var(--text-s); font-weight: var(--weight-strong); }
-i { background: var(--state-risk-soft); }
-button { margin: 2px; padding: 1px 4px; border: 1px solid var(--line-control); border-radius: var(--radius-s); background: var(--surface-2); cursor: pointer; }
-span { display: block; font-weight: var(--weight-medium); }
-.later { border-color: var(--line); color: var(--text-3); }
-.open:not(.later) { border-color: var(--state-lost); border-style: dashed; color: var(--state-lost); }
-.marked:not(.open) { border-color: var(--danger); background: var(--danger); color: var(--on-danger); }
-[aria-current='true'] { box-shadow: 0 0 0 2px var(--accent); }
+.strip {
+  position: relative;
+  display: grid;
+  flex: none;
+  grid-auto-columns: max-content;
+  border-top: 1px solid var(--line);
+  overflow-x: auto;
+  font-size: calc(var(--text-s) - 1px);
+  line-height: 1.2;
+}
+b {
+  position: sticky;
+  left: 0;
+  z-index: 1;
+  display: flex;
+  grid-column: 1;
+  align-items: center;
+  padding: 0 var(--space-2) 0 var(--space-3);
+  background: var(--surface-2);
+  font-size: var(--text-s);
+  font-weight: var(--weight-strong);
+}
+i {
+  background: var(--state-risk-soft);
+}
+button {
+  margin: 2px;
+  padding: 1px 4px;
+  border: 1px solid var(--line-control);
+  border-radius: var(--radius-s);
+  background: var(--surface-2);
+  cursor: pointer;
+}
+span {
+  display: block;
+  font-weight: var(--weight-medium);
+}
+.later {
+  border-color: var(--line);
+  color: var(--text-3);
+}
+.open:not(.later) {
+  border-color: var(--state-lost);
+  border-style: dashed;
+  color: var(--state-lost);
+}
+.marked:not(.open) {
+  border-color: var(--danger);
+  background: var(--danger);
+  color: var(--on-danger);
+}
+[aria-current='true'] {
+  box-shadow: 0 0 0 2px var(--accent);
+}
 </style>

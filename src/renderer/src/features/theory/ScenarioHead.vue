@@ -11,7 +11,11 @@ import { useKeys, useToasts } from '../../composables'
 import { Button, CopyButton, IconButton } from '../../ui'
 import { useWords } from './words'
 
-const props = defineProps<{ scenario: Scenario; shared: Shared; slides: { readonly place: number; readonly count: number } | null }>()
+const props = defineProps<{
+  scenario: Scenario
+  shared: Shared
+  slides: { readonly place: number; readonly count: number } | null
+}>()
 const emit = defineEmits<{ choose: [id: string | null]; present: []; move: [by: number]; end: [] }>()
 const { say } = useWords()
 const toasts = useToasts()
@@ -26,12 +30,18 @@ async function save(): Promise<void> {
   const saved = await saveFile(`${props.scenario.id}.quorate.json`, fileOf(props.shared))
   if (!saved.ok) toasts.fail(say('notSaved'), saved.error)
 }
-useKeys(() => say('title'), () => (props.slides ? [] : [
-  { keys: '[', text: say('previous'), run: () => move(-1) },
-  { keys: ']', text: say('next'), run: () => move(1) },
-  { keys: 'F', text: say('present'), run: () => emit('present') },
-  { keys: 'Escape', text: say('toCards'), run: () => emit('choose', null) },
-]))
+useKeys(
+  () => say('title'),
+  () =>
+    props.slides
+      ? []
+      : [
+          { keys: '[', text: say('previous'), run: () => move(-1) },
+          { keys: ']', text: say('next'), run: () => move(1) },
+          { keys: 'F', text: say('present'), run: () => emit('present') },
+          { keys: 'Escape', text: say('toCards'), run: () => emit('choose', null) },
+        ],
+)
 </script>
 
 <template>
@@ -40,20 +50,45 @@ useKeys(() => say('title'), () => (props.slides ? [] : [
     <RouterLink v-else class="up" to="/theory" aria-current="false">{{ say('title') }}</RouterLink>
     <ChevronRight :size="14" class="up" aria-hidden="true" />
     <h1 :title="say(scenario.title)">{{ scenario.number }}. {{ say(scenario.title) }}</h1>
-    <IconButton size="s" :label="say(slides ? 'slides' : 'previous')" :disabled="at.place === 0" @press="move(-1)"><ChevronLeft :size="15" /></IconButton>
+    <IconButton size="s" :label="say(slides ? 'slides' : 'previous')" :disabled="at.place === 0" @press="move(-1)"
+      ><ChevronLeft :size="15"
+    /></IconButton>
     <small class="tabular">{{ say('placeOf', { n: at.place + 1, all: at.count }) }}</small>
-    <IconButton size="s" :label="say(slides ? 'slides' : 'next')" :disabled="at.place === at.count - 1" @press="move(1)"><ChevronRight :size="15" /></IconButton>
-    <IconButton v-if="slides" :label="say('endPresenting')" keys="Escape" @press="emit('end')"><X :size="16" /></IconButton>
+    <IconButton size="s" :label="say(slides ? 'slides' : 'next')" :disabled="at.place === at.count - 1" @press="move(1)"
+      ><ChevronRight :size="15"
+    /></IconButton>
+    <IconButton v-if="slides" :label="say('endPresenting')" keys="Escape" @press="emit('end')"
+      ><X :size="16"
+    /></IconButton>
     <template v-else>
       <CopyButton :text="() => linkOf(shared)" :label="say('copyLink')" />
       <IconButton :label="say('saveFile')" @press="save"><Download :size="15" /></IconButton>
-      <Button size="s" @press="emit('present')"><template #icon><Presentation :size="13" aria-hidden="true" /></template>{{ say('present') }}</Button>
+      <Button size="s" @press="emit('present')"
+        ><template #icon><Presentation :size="13" aria-hidden="true" /></template>{{ say('present') }}</Button
+      >
     </template>
   </header>
 </template>
 
 <style scoped>
-header { display: flex; flex: none; align-items: center; gap: var(--space-2); min-height: 48px; padding: var(--space-1) var(--space-4); border-bottom: 1px solid var(--line); background: var(--surface-2); white-space: nowrap; }
-h1 { flex: 1; min-width: 0; overflow: hidden; text-overflow: ellipsis; }
-.up { color: var(--text-2); }
+header {
+  display: flex;
+  flex: none;
+  align-items: center;
+  gap: var(--space-2);
+  min-height: 48px;
+  padding: var(--space-1) var(--space-4);
+  border-bottom: 1px solid var(--line);
+  background: var(--surface-2);
+  white-space: nowrap;
+}
+h1 {
+  flex: 1;
+  min-width: 0;
+  overflow: hidden;
+  text-overflow: ellipsis;
+}
+.up {
+  color: var(--text-2);
+}
 </style>

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** The search for a counterexample: how many runs it tried, and what they were. It has a worker of its own, so the rest of the page stays quick. */
+/**
+ * The search for a counterexample: how many runs it tried, and what they were. It has a worker of its own, so the rest
+ * of the page stays quick.
+ */
 import { onScopeDispose, ref, shallowRef } from 'vue'
 import { Search } from 'lucide-vue-next'
 import type { Scenario, Verdict } from '../../../../theory'
@@ -43,26 +46,68 @@ defineExpose({ start })
   <section class="search" :aria-label="say('search')" tabindex="0">
     <header>
       <h2>{{ say('search') }}</h2>
-      <Button size="s" @press="isRunning ? stop() : start()"><template #icon><Search v-if="!isRunning" :size="13" aria-hidden="true" /></template>{{ say(isRunning ? 'cancel' : 'searchStart') }}</Button>
+      <Button size="s" @press="isRunning ? stop() : start()"
+        ><template #icon><Search v-if="!isRunning" :size="13" aria-hidden="true" /></template
+        >{{ say(isRunning ? 'cancel' : 'searchStart') }}</Button
+      >
     </header>
-    <Progress v-if="isRunning" :label="say('searchStart')" :value="verdict?.runs ?? null" :max="verdict?.runsMax ?? 1" />
+    <Progress
+      v-if="isRunning"
+      :label="say('searchStart')"
+      :value="verdict?.runs ?? null"
+      :max="verdict?.runsMax ?? 1"
+    />
     <p v-if="failure !== null" role="alert">{{ say('broke', { message: failure }) }}</p>
     <p v-else-if="!verdict">{{ say(scenario.breaks.says) }}</p>
     <template v-else>
       <p :role="isRunning ? undefined : 'status'">
-        {{ verdict.outcome === 'holds' ? say('searched', { n: verdict.runs, all: verdict.runsMax }) : say(verdict.sentence) }} {{ isRunning || verdict.isDone ? '' : say('searchCancelled') }}
+        {{
+          verdict.outcome === 'holds'
+            ? say('searched', { n: verdict.runs, all: verdict.runsMax })
+            : say(verdict.sentence)
+        }}
+        {{ isRunning || verdict.isDone ? '' : say('searchCancelled') }}
       </p>
       <ul>
-        <li v-for="{ label, runs } of verdict.tally" :key="label.en" :style="{ '--share': `${(100 * runs) / verdict.runs}%` }">{{ say(label) }}<b class="tabular">{{ runs }}</b></li>
+        <li
+          v-for="{ label, runs } of verdict.tally"
+          :key="label.en"
+          :style="{ '--share': `${(100 * runs) / verdict.runs}%` }"
+        >
+          {{ say(label) }}<b class="tabular">{{ runs }}</b>
+        </li>
       </ul>
     </template>
   </section>
 </template>
 
 <style scoped>
-.search { display: flex; flex-direction: column; gap: var(--space-2); padding: var(--space-3); border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); overflow-y: auto; }
-.search > * { flex: none; }
-header, li { display: flex; align-items: center; justify-content: space-between; gap: var(--space-2); }
-p { color: var(--text-2); }
-li { padding: 3px 0 6px; background: linear-gradient(var(--line-control), var(--line-control)) bottom left / var(--share) 4px no-repeat; font-size: var(--text-s); }
+.search {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-2);
+  padding: var(--space-3);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+  overflow-y: auto;
+}
+.search > * {
+  flex: none;
+}
+header,
+li {
+  display: flex;
+  align-items: center;
+  justify-content: space-between;
+  gap: var(--space-2);
+}
+p {
+  color: var(--text-2);
+}
+li {
+  padding: 3px 0 6px;
+  background: linear-gradient(var(--line-control), var(--line-control)) bottom left / var(--share) 4px no-repeat;
+  font-size: var(--text-s);
+}
 </style>

@@ -20,9 +20,17 @@ const selected = ref<string | null>(null)
 const film = computed(() => props.shown.film)
 const picture = computed(() => PICTURES[props.shown.side.real ? 'sheet' : props.shown.scenario.picture])
 /** The console's own claims are about its sheet, not about the requests of a load. */
-const operations = computed(() => film.value?.operations ?? (props.shown.scenario.picture === 'sheet' ? [] : props.shown.side.real?.operations ?? []))
+const operations = computed(
+  () =>
+    film.value?.operations ??
+    (props.shown.scenario.picture === 'sheet' ? [] : (props.shown.side.real?.operations ?? [])),
+)
 /** A run that breaks may end before the other checkers can say anything. */
-const findings = computed(() => props.shown.findings.filter(({ outcome }, _, all) => outcome !== 'undecided' || !all.some((other) => other.outcome === 'broken')))
+const findings = computed(() =>
+  props.shown.findings.filter(
+    ({ outcome }, _, all) => outcome !== 'undecided' || !all.some((other) => other.outcome === 'broken'),
+  ),
+)
 const latest = computed(() => {
   const { events = [], plan } = film.value?.frame ?? {}
   const event = events.findLast(({ kind }) => kind !== 'violated')
@@ -32,37 +40,126 @@ const latest = computed(() => {
 
 <template>
   <section class="side" :aria-label="say(shown.side.title)">
-    <header><h2>{{ say(shown.side.title) }}</h2><span v-if="!shown.side.real" class="faint seed">{{ say('seed', { n: String(seed) }) }}</span><small class="tabular" :title="latest">{{ latest }}</small></header>
+    <header>
+      <h2>{{ say(shown.side.title) }}</h2>
+      <span v-if="!shown.side.real" class="faint seed">{{ say('seed', { n: String(seed) }) }}</span
+      ><small class="tabular" :title="latest">{{ latest }}</small>
+    </header>
     <ul v-if="!isVeiled" class="findings">
-      <li v-for="({ outcome, label, clause }, at) of findings" :key="at" :class="outcome" :title="say(clause)"><OutcomeMark :outcome="MARKS[outcome]" :size-px="13" />{{ say(label) }}</li>
+      <li v-for="({ outcome, label, clause }, at) of findings" :key="at" :class="outcome" :title="say(clause)">
+        <OutcomeMark :outcome="MARKS[outcome]" :size-px="13" />{{ say(label) }}
+      </li>
     </ul>
     <div class="parts" :class="{ beside: isAlone }">
       <RunDrawing v-if="film" v-model:selected="selected" class="cluster" :frame="film.frame" />
-      <div v-if="picture && !(film && isVeiled)" class="picture" :class="{ second: film }"><component :is="picture" v-bind="shown" @seek="emit('seek', $event)" /></div>
-      <div v-else-if="film && isAlone && !isVeiled" class="picture second events"><EventList shows-clients :events="film.frame.events" :protocol="film.frame.plan.protocol" @seek="emit('seek', $event)" /></div>
+      <div v-if="picture && !(film && isVeiled)" class="picture" :class="{ second: film }">
+        <component :is="picture" v-bind="shown" @seek="emit('seek', $event)" />
+      </div>
+      <div v-else-if="film && isAlone && !isVeiled" class="picture second events">
+        <EventList
+          shows-clients
+          :events="film.frame.events"
+          :protocol="film.frame.plan.protocol"
+          @seek="emit('seek', $event)"
+        />
+      </div>
     </div>
     <RequestStrip
-      v-if="!isVeiled && operations.length > 0" :operations="operations" :faults="film?.frame.faults ?? []" :end-ms="film?.endMs ?? 0" :findings="shown.findings" :now-ms="shown.nowMs"
-      @seek="emit('seek', $event)" @look="selected = $event"
+      v-if="!isVeiled && operations.length > 0"
+      :operations="operations"
+      :faults="film?.frame.faults ?? []"
+      :end-ms="film?.endMs ?? 0"
+      :findings="shown.findings"
+      :now-ms="shown.nowMs"
+      @seek="emit('seek', $event)"
+      @look="selected = $event"
     />
   </section>
 </template>
 
 <style scoped>
-.side { --kinds-height: 20px; display: flex; flex-direction: column; min-width: 0; border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); overflow: clip; }
-header { display: flex; align-items: baseline; gap: var(--space-3); padding: 6px var(--space-3); border-bottom: 1px solid var(--line); }
-header small { flex: 1; min-width: 0; overflow: hidden; text-align: right; text-overflow: ellipsis; white-space: nowrap; }
-.seed { flex: none; }
-.parts { display: flex; flex: 1; flex-direction: column; }
-.beside { flex-direction: row; }
-.cluster { flex: 2 1 0; min-height: 250px; }
-.picture { position: relative; display: flex; flex: 3 1 0; flex-direction: column; min-width: 0; }
-.second { min-height: 150px; border-top: 1px solid var(--line); overflow: auto; contain: size; }
-.beside .second { border-top: 0; border-left: 1px solid var(--line); }
-.events { flex-grow: 1.6; }
-.events :deep(.events) { max-height: none; }
-.findings { display: flex; flex-wrap: wrap; gap: 2px var(--space-4); padding: 3px var(--space-3); border-bottom: 1px solid var(--line); background: var(--surface-1); font-size: var(--text-s); font-weight: var(--weight-medium); }
-.findings li { display: flex; align-items: center; gap: var(--space-1); }
-.kept { color: var(--state-ok); }
-.broken { color: var(--state-risk); }
+.side {
+  --kinds-height: 20px;
+  display: flex;
+  flex-direction: column;
+  min-width: 0;
+  border: 1px solid var(--line);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+  overflow: clip;
+}
+header {
+  display: flex;
+  align-items: baseline;
+  gap: var(--space-3);
+  padding: 6px var(--space-3);
+  border-bottom: 1px solid var(--line);
+}
+header small {
+  flex: 1;
+  min-width: 0;
+  overflow: hidden;
+  text-align: right;
+  text-overflow: ellipsis;
+  white-space: nowrap;
+}
+.seed {
+  flex: none;
+}
+.parts {
+  display: flex;
+  flex: 1;
+  flex-direction: column;
+}
+.beside {
+  flex-direction: row;
+}
+.cluster {
+  flex: 2 1 0;
+  min-height: 250px;
+}
+.picture {
+  position: relative;
+  display: flex;
+  flex: 3 1 0;
+  flex-direction: column;
+  min-width: 0;
+}
+.second {
+  min-height: 150px;
+  border-top: 1px solid var(--line);
+  overflow: auto;
+  contain: size;
+}
+.beside .second {
+  border-top: 0;
+  border-left: 1px solid var(--line);
+}
+.events {
+  flex-grow: 1.6;
+}
+.events :deep(.events) {
+  max-height: none;
+}
+.findings {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 2px var(--space-4);
+  padding: 3px var(--space-3);
+  border-bottom: 1px solid var(--line);
+  background: var(--surface-1);
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+}
+.findings li {
+  display: flex;
+  align-items: center;
+  gap: var(--space-1);
+}
+.kept {
+  color: var(--state-ok);
+}
+.broken {
+  color: var(--state-risk);
+}
 </style>

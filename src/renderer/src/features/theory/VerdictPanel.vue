@@ -9,25 +9,59 @@ import { drawnRequests } from './model'
 import OutcomeMark from './OutcomeMark.vue'
 import { useWords } from './words'
 
-const props = defineProps<{ verdict: Verdict | null; progress: Pick<Verdict, 'runs' | 'runsMax'> | null; canSeek: boolean; isOld?: boolean }>()
+const props = defineProps<{
+  verdict: Verdict | null
+  progress: Pick<Verdict, 'runs' | 'runsMax'> | null
+  canSeek: boolean
+  isOld?: boolean
+}>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { say } = useWords()
 const reason = computed(() => props.verdict?.reason)
 const hasTimes = computed(() => reason.value?.kind === 'trace' && reason.value.steps.some(({ atMs }) => atMs !== null))
-const requests = computed(() => (reason.value?.kind === 'history' ? drawnRequests(reason.value.operations, reason.value.marked) : []))
+const requests = computed(() =>
+  reason.value?.kind === 'history' ? drawnRequests(reason.value.operations, reason.value.marked) : [],
+)
 </script>
 
 <template>
-  <section class="verdict" :class="progress || isOld ? 'old' : verdict?.outcome" :aria-label="say('verdict')" :aria-busy="progress !== null" tabindex="0">
+  <section
+    class="verdict"
+    :class="progress || isOld ? 'old' : verdict?.outcome"
+    :aria-label="say('verdict')"
+    :aria-busy="progress !== null"
+    tabindex="0"
+  >
     <p class="sentence" role="status">
-      <span class="mark"><Spinner v-if="progress || !verdict" /><OutcomeMark v-else :outcome="verdict.outcome" :size-px="18" /></span>
-      <span>{{ verdict ? say(verdict.sentence) : say('working') }} <small v-if="progress && progress.runs > 0">{{ say('runOf', { n: progress.runs, all: progress.runsMax }) }}</small></span>
+      <span class="mark"
+        ><Spinner v-if="progress || !verdict" /><OutcomeMark v-else :outcome="verdict.outcome" :size-px="18"
+      /></span>
+      <span
+        >{{ verdict ? say(verdict.sentence) : say('working') }}
+        <small v-if="progress && progress.runs > 0">{{
+          say('runOf', { n: progress.runs, all: progress.runsMax })
+        }}</small></span
+      >
     </p>
     <slot />
-    <HistoryDrawing v-if="requests.length > 0" class="reason" :requests="requests" :step="null" :room="{ lanePx: 56, widthPxMin: 460 }" />
+    <HistoryDrawing
+      v-if="requests.length > 0"
+      class="reason"
+      :requests="requests"
+      :step="null"
+      :room="{ lanePx: 56, widthPxMin: 460 }"
+    />
     <ol v-else-if="reason?.kind === 'trace'" class="reason" :class="{ timed: hasTimes }" :aria-label="say('reason')">
       <li v-for="({ atMs, text }, at) of reason.steps" :key="at">
-        <button v-if="atMs !== null && canSeek" type="button" class="when tabular" :title="say('goThere')" @click="emit('seek', atMs)">{{ clockOf(atMs) }}</button>
+        <button
+          v-if="atMs !== null && canSeek"
+          type="button"
+          class="when tabular"
+          :title="say('goThere')"
+          @click="emit('seek', atMs)"
+        >
+          {{ clockOf(atMs) }}
+        </button>
         <span v-else class="when tabular">{{ atMs !== null ? clockOf(atMs) : hasTimes ? '' : `${at + 1}.` }}</span>
         {{ say(text) }}
       </li>
@@ -36,18 +70,75 @@ const requests = computed(() => (reason.value?.kind === 'history' ? drawnRequest
 </template>
 
 <style scoped>
-.verdict { --tone: var(--line-control); display: flex; flex-direction: column; gap: var(--space-1); min-width: 0; padding: var(--space-3) var(--space-4); border: 1px solid var(--tone); border-left-width: 4px; border-radius: var(--radius-l); background: var(--surface-2); overflow-y: auto; }
-.holds { --tone: var(--state-ok); }
-.breaks { --tone: var(--state-risk); }
-.old { color: var(--text-3); }
-.old .reason { filter: grayscale(1); opacity: 0.6; }
-.sentence { display: flex; gap: var(--space-2); font-size: var(--text-l); font-weight: var(--weight-medium); }
-.mark { display: flex; flex: none; align-items: center; width: 18px; height: 1.45em; color: var(--tone); }
-.reason { flex: none; }
-.reason :deep(svg) { margin-left: 22px; }
-ol { margin-left: 26px; color: var(--text-2); }
-li { display: flex; align-items: baseline; gap: var(--space-3); }
-.when { flex: none; min-height: 24px; padding: 0; border: 0; background: none; color: var(--text-3); font-size: var(--text-s); }
-.timed .when { min-width: 7ch; }
-button.when { color: var(--accent); cursor: pointer; }
+.verdict {
+  --tone: var(--line-control);
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-1);
+  min-width: 0;
+  padding: var(--space-3) var(--space-4);
+  border: 1px solid var(--tone);
+  border-left-width: 4px;
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+  overflow-y: auto;
+}
+.holds {
+  --tone: var(--state-ok);
+}
+.breaks {
+  --tone: var(--state-risk);
+}
+.old {
+  color: var(--text-3);
+}
+.old .reason {
+  filter: grayscale(1);
+  opacity: 0.6;
+}
+.sentence {
+  display: flex;
+  gap: var(--space-2);
+  font-size: var(--text-l);
+  font-weight: var(--weight-medium);
+}
+.mark {
+  display: flex;
+  flex: none;
+  align-items: center;
+  width: 18px;
+  height: 1.45em;
+  color: var(--tone);
+}
+.reason {
+  flex: none;
+}
+.reason :deep(svg) {
+  margin-left: 22px;
+}
+ol {
+  margin-left: 26px;
+  color: var(--text-2);
+}
+li {
+  display: flex;
+  align-items: baseline;
+  gap: var(--space-3);
+}
+.when {
+  flex: none;
+  min-height: 24px;
+  padding: 0;
+  border: 0;
+  background: none;
+  color: var(--text-3);
+  font-size: var(--text-s);
+}
+.timed .when {
+  min-width: 7ch;
+}
+button.when {
+  color: var(--accent);
+  cursor: pointer;
+}
 </style>

@@ -9,8 +9,20 @@ export function useScenarioCommands(isPaletteOpen: Ref<boolean>): void {
   const { t, locale } = useI18n()
   const router = useRouter()
   const scenarios = shallowRef<readonly Scenario[]>([])
-  watch(isPaletteOpen, async () => { scenarios.value = (await import('../../../../theory/catalogue')).SCENARIOS }, { once: true })
-  useCommands(() => scenarios.value.map(({ id, title }) => ({
-    id: `theory.${id}`, text: locale.value === 'en' ? title.en : title.zh, group: t('shell.rail.theory'), words: id, run: () => void router.push(`/theory/${id}`),
-  })))
+  watch(
+    isPaletteOpen,
+    async () => {
+      scenarios.value = (await import('../../../../theory/catalogue')).SCENARIOS
+    },
+    { once: true },
+  )
+  useCommands(() =>
+    scenarios.value.map(({ id, title }) => ({
+      id: `theory.${id}`,
+      text: locale.value === 'en' ? title.en : title.zh,
+      group: t('shell.rail.theory'),
+      words: id,
+      run: () => void router.push(`/theory/${id}`),
+    })),
+  )
 }

@@ -6,7 +6,9 @@ import type { DrawnRequest } from '../../composables/history/layout'
 
 /** Returns the half that has these very settings, or null if they are the reader's own. */
 export const halfOf = (scenario: Scenario, settings: Settings): Half | null =>
-  (['holds', 'breaks'] as const).find((half) => Object.entries(settingsOf(scenario, half)).every(([id, value]) => settings[id] === value)) ?? null
+  (['holds', 'breaks'] as const).find((half) =>
+    Object.entries(settingsOf(scenario, half)).every(([id, value]) => settings[id] === value),
+  ) ?? null
 
 export const isSearch = ({ breaks }: Scenario): boolean => 'among' in breaks
 
@@ -28,10 +30,20 @@ export function valuesOf({ f, input, output }: Operation): string[] {
 const VERBS: Readonly<Record<string, string>> = { write: 'put', read: 'get' }
 export const verbOf = ({ f }: Operation): string => VERBS[f] ?? f
 
-export function drawnRequests(operations: readonly (Operation & { readonly node?: string })[], marked: number | null): DrawnRequest[] {
+export function drawnRequests(
+  operations: readonly (Operation & { readonly node?: string })[],
+  marked: number | null,
+): DrawnRequest[] {
   const lastMs = Math.max(...operations.map(({ invokedAt, completedAt }) => completedAt ?? invokedAt ?? 0))
   return operations.map((operation) => ({
-    client: operation.process, f: verbOf(operation), key: plain(operation.key), values: valuesOf(operation), outcome: operation.outcome,
-    by: operation.node === undefined ? [] : [operation.node], fromMs: operation.invokedAt ?? 0, untilMs: operation.completedAt ?? lastMs + 1, isWrong: operation.index === marked,
+    client: operation.process,
+    f: verbOf(operation),
+    key: plain(operation.key),
+    values: valuesOf(operation),
+    outcome: operation.outcome,
+    by: operation.node === undefined ? [] : [operation.node],
+    fromMs: operation.invokedAt ?? 0,
+    untilMs: operation.completedAt ?? lastMs + 1,
+    isWrong: operation.index === marked,
   }))
 }

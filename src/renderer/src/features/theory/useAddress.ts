@@ -1,4 +1,7 @@
-/** Which scenario is open, with which settings. The page's address is its link, so whatever stands there is read as a stranger's text. */
+/**
+ * Which scenario is open, with which settings. The page's address is its link, so whatever stands there is read as a
+ * stranger's text.
+ */
 import { shallowRef, watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
 import type { Opened, Shared, Text } from '../../../../theory'
@@ -25,19 +28,34 @@ export function useAddress() {
     shared.value = opened.shared
     notes.value = opened.notes
   }
-  watch(() => route.fullPath, (path) => {
-    if (route.name !== 'theory' || path === written) return
-    const { link } = route.query
-    take(readLink(typeof link === 'string' ? link : SCHEME + path), !path.includes('?'))
-    write('replace')
-  }, { immediate: true })
+  watch(
+    () => route.fullPath,
+    (path) => {
+      if (route.name !== 'theory' || path === written) return
+      const { link } = route.query
+      take(readLink(typeof link === 'string' ? link : SCHEME + path), !path.includes('?'))
+      write('replace')
+    },
+    { immediate: true },
+  )
 
   return {
-    shared, notes, isFresh,
+    shared,
+    notes,
+    isFresh,
     /** Opens what a link or a file holds. */
-    open: (opened: Opened): void => { take(opened, false); write('push') },
+    open: (opened: Opened): void => {
+      take(opened, false)
+      write('push')
+    },
     /** Null: the cards. */
-    choose: (id: string | null): void => { take(readLink(`${SCHEME}/theory/${id ?? ''}`), true); write('push') },
-    change: (next: Shared): void => { take({ shared: next, notes: [] }, false); write('replace') },
+    choose: (id: string | null): void => {
+      take(readLink(`${SCHEME}/theory/${id ?? ''}`), true)
+      write('push')
+    },
+    change: (next: Shared): void => {
+      take({ shared: next, notes: [] }, false)
+      write('replace')
+    },
   }
 }

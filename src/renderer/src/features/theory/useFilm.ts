@@ -10,19 +10,46 @@ export function useFilm({ run, nowMs, frames, goTo, isBusy }: ReturnType<typeof 
   const endMs = computed(() => run.value?.endMs ?? 0)
   const stopsMs = computed(() => {
     const { reels = [], verdict, scenario } = run.value ?? {}
-    const arrivals = scenario?.picture === 'messages' ? reels.flatMap((reel) => reel.operations.flatMap((operation) => wavesOf(reel, operation).stopsMs)) : []
-    return [...reels.flatMap((reel) => reel.stopsMs), ...(verdict?.trial.sides.flatMap(({ timeline }) => timeline?.stopsMs ?? []) ?? []), ...arrivals].sort((one, other) => one - other)
+    const arrivals =
+      scenario?.picture === 'messages'
+        ? reels.flatMap((reel) => reel.operations.flatMap((operation) => wavesOf(reel, operation).stopsMs))
+        : []
+    return [
+      ...reels.flatMap((reel) => reel.stopsMs),
+      ...(verdict?.trial.sides.flatMap(({ timeline }) => timeline?.stopsMs ?? []) ?? []),
+      ...arrivals,
+    ].sort((one, other) => one - other)
   })
   const track = computed((): Track => {
     const [first] = frames.value
     const faults = first?.plan.faults ?? run.value?.verdict.trial.sides[0]?.timeline?.faults ?? []
-    return { nowMs: nowMs.value, endMs: endMs.value, seenToMs: endMs.value, isDone: true, isSettled: true, violation: first?.violation ?? null, faults: first?.faults ?? [], plan: { durationMs: endMs.value, faults } }
+    return {
+      nowMs: nowMs.value,
+      endMs: endMs.value,
+      seenToMs: endMs.value,
+      isDone: true,
+      isSettled: true,
+      violation: first?.violation ?? null,
+      faults: first?.faults ?? [],
+      plan: { durationMs: endMs.value, faults },
+    }
   })
-  const seek = (atMs: number): void => { player.pause(); goTo(atMs) }
-  watch(nowMs, (atMs) => { if (atMs >= endMs.value) player.pause() })
+  const seek = (atMs: number): void => {
+    player.pause()
+    goTo(atMs)
+  }
+  watch(nowMs, (atMs) => {
+    if (atMs >= endMs.value) player.pause()
+  })
   return {
-    track, seek, speed: player.speed, isPlaying: player.isPlaying, pause: player.pause,
-    play: (fromMs = nowMs.value): void => { if (endMs.value > 0) player.play(fromMs >= endMs.value ? 0 : fromMs) },
+    track,
+    seek,
+    speed: player.speed,
+    isPlaying: player.isPlaying,
+    pause: player.pause,
+    play: (fromMs = nowMs.value): void => {
+      if (endMs.value > 0) player.play(fromMs >= endMs.value ? 0 : fromMs)
+    },
     step: (): void => seek(stopsMs.value.find((atMs) => atMs > nowMs.value) ?? endMs.value),
     stepBack: (): void => seek(stopsMs.value.findLast((atMs) => atMs < nowMs.value) ?? 0),
   }

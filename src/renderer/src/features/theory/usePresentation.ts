@@ -3,12 +3,18 @@ import { computed, onScopeDispose, shallowRef } from 'vue'
 import type { Scenario } from '../../../../theory'
 import { SCENARIOS } from '../../../../theory/catalogue'
 
-export type Slide = { readonly scenario: Scenario } & ({ readonly kind: 'text'; readonly paragraph: number } | { readonly kind: 'guess' | 'holds' | 'breaks' })
+export type Slide = { readonly scenario: Scenario } & (
+  | { readonly kind: 'text'; readonly paragraph: number }
+  | { readonly kind: 'guess' | 'holds' | 'breaks' }
+)
 
 /** The guess comes after the first paragraph: the later ones give the answer. */
 const slidesOf = (scenario: Scenario): Slide[] => [
-  ...scenario.explanation.map((_, paragraph): Slide => ({ scenario, kind: 'text', paragraph })).toSpliced(1, 0, { scenario, kind: 'guess' }),
-  { scenario, kind: 'holds' }, { scenario, kind: 'breaks' },
+  ...scenario.explanation
+    .map((_, paragraph): Slide => ({ scenario, kind: 'text', paragraph }))
+    .toSpliced(1, 0, { scenario, kind: 'guess' }),
+  { scenario, kind: 'holds' },
+  { scenario, kind: 'breaks' },
 ]
 
 export function usePresentation(show: (scenario: Scenario) => void) {
@@ -33,8 +39,20 @@ export function usePresentation(show: (scenario: Scenario) => void) {
     if (document.fullscreenElement) void document.exitFullscreen()
   }
   // A browser keeps Escape for itself in full screen.
-  const onChange = (): void => { if (!document.fullscreenElement) end() }
+  const onChange = (): void => {
+    if (!document.fullscreenElement) end()
+  }
   document.addEventListener('fullscreenchange', onChange)
-  onScopeDispose(() => { document.removeEventListener('fullscreenchange', onChange); end() })
-  return { slide, place, count: computed(() => slides.value.length), begin, end, move: (by: number): void => go(place.value + by) }
+  onScopeDispose(() => {
+    document.removeEventListener('fullscreenchange', onChange)
+    end()
+  })
+  return {
+    slide,
+    place,
+    count: computed(() => slides.value.length),
+    begin,
+    end,
+    move: (by: number): void => go(place.value + by),
+  }
 }

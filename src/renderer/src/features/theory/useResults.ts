@@ -1,4 +1,7 @@
-/** What each scenario came to, and the cards that wait to run. A store, so that the verdicts are still there when one comes back. */
+/**
+ * What each scenario came to, and the cards that wait to run. A store, so that the verdicts are still there when one
+ * comes back.
+ */
 import { defineStore } from 'pinia'
 import { shallowReactive, shallowRef } from 'vue'
 import type { Half, Scenario, Verdict } from '../../../../theory'
@@ -7,10 +10,15 @@ import { useConsole } from '../../composables'
 import { runOnProcesses } from './processes'
 import { messageOf, WorkerLine } from './worker-line'
 
-export type Result = Partial<Record<Half, Pick<Verdict, 'outcome' | 'asExpected' | 'sentence'>>> & { readonly tookMs?: number; readonly failure?: string }
+export type Result = Partial<Record<Half, Pick<Verdict, 'outcome' | 'asExpected' | 'sentence'>>> & {
+  readonly tookMs?: number
+  readonly failure?: string
+}
 
-export const isAmiss = (result?: Result): boolean => result?.failure !== undefined || result?.holds?.asExpected === false || result?.breaks?.asExpected === false
-export const stands = (result?: Result): boolean => result?.holds?.asExpected === true && result.breaks?.asExpected === true
+export const isAmiss = (result?: Result): boolean =>
+  result?.failure !== undefined || result?.holds?.asExpected === false || result?.breaks?.asExpected === false
+export const stands = (result?: Result): boolean =>
+  result?.holds?.asExpected === true && result.breaks?.asExpected === true
 
 export const useResults = defineStore('theory', () => {
   const line = new WorkerLine()
@@ -29,7 +37,14 @@ export const useResults = defineStore('theory', () => {
     results.set(id, { ...results.get(id), [half]: { outcome, asExpected, sentence } })
   }
   async function* onProcesses({ id, seed }: Scenario, half: Half): AsyncGenerator<Verdict> {
-    const { verdict, failure } = await runOnProcesses(client, { id, half, seed, settings: {} }, stopped.signal, (state) => { leftMs.value = state.leftMs })
+    const { verdict, failure } = await runOnProcesses(
+      client,
+      { id, half, seed, settings: {} },
+      stopped.signal,
+      (state) => {
+        leftMs.value = state.leftMs
+      },
+    )
     leftMs.value = null
     if (!verdict) throw new Error(failure?.message)
     yield verdict
@@ -38,7 +53,9 @@ export const useResults = defineStore('theory', () => {
     const beganMs = performance.now()
     results.delete(scenario.id)
     for (const half of ['holds', 'breaks'] as const) {
-      for await (const verdict of needsProcesses(scenario) ? onProcesses(scenario, half) : line.inquire(scenario, { half })) {
+      for await (const verdict of needsProcesses(scenario)
+        ? onProcesses(scenario, half)
+        : line.inquire(scenario, { half })) {
         progress.value = verdict.isDone ? null : verdict
         if (verdict.isDone) note(scenario.id, half, verdict)
       }
@@ -55,7 +72,12 @@ export const useResults = defineStore('theory', () => {
   /** Those on real processes come last: they take longest. */
   function run(scenarios: readonly Scenario[]): void {
     const isIdle = queue.value.length === 0
-    queue.value = [...new Set([...queue.value, ...scenarios.toSorted((one, other) => Number(needsProcesses(one)) - Number(needsProcesses(other)))])]
+    queue.value = [
+      ...new Set([
+        ...queue.value,
+        ...scenarios.toSorted((one, other) => Number(needsProcesses(one)) - Number(needsProcesses(other))),
+      ]),
+    ]
     if (isIdle) void work()
   }
   function stop(): void {

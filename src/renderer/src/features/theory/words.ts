@@ -41,8 +41,14 @@ const WORDS = {
   seconds: { en: '{n} s', zh: '{n} 秒' },
   milliseconds: { en: '{n} ms', zh: '{n} 毫秒' },
   legend: { en: 'How to read a card', zh: '如何读卡片' },
-  legendHolds: { en: 'With all assumptions in force, the checker found nothing wrong.', zh: '所有假设都满足时，检查器没有发现问题。' },
-  legendBreaks: { en: 'One assumption was taken away, and the checker said no. A checker that never says no proves nothing.', zh: '去掉一条假设后，检查器判定不成立。从不说“不”的检查器什么也证明不了。' },
+  legendHolds: {
+    en: 'With all assumptions in force, the checker found nothing wrong.',
+    zh: '所有假设都满足时，检查器没有发现问题。',
+  },
+  legendBreaks: {
+    en: 'One assumption was taken away, and the checker said no. A checker that never says no proves nothing.',
+    zh: '去掉一条假设后，检查器判定不成立。从不说“不”的检查器什么也证明不了。',
+  },
   legendReal: { en: 'The scenario starts real processes on this machine.', zh: '该场景会在本机启动真实进程。' },
   walk: { en: 'Walk through the cards', zh: '在卡片间移动' },
   openCard: { en: 'Open the scenario', zh: '打开场景' },
@@ -60,14 +66,23 @@ const WORDS = {
   anotherSeed: { en: 'Another seed', zh: '换一个种子' },
   seed: { en: 'seed {n}', zh: '种子 {n}' },
   fork: { en: 'Fork', zh: '分叉' },
-  forked: { en: 'Forked: {faults}. A copied link or a saved file holds the run without the fork.', zh: '已分叉：{faults}。链接和文件保存的是分叉之前的运行。' },
-  forkHint: { en: 'The run stays the same up to this moment. The checkers judge the new run.', zh: '此刻之前的运行保持不变，检查器将重新判定新的运行。' },
+  forked: {
+    en: 'Forked: {faults}. A copied link or a saved file holds the run without the fork.',
+    zh: '已分叉：{faults}。链接和文件保存的是分叉之前的运行。',
+  },
+  forkHint: {
+    en: 'The run stays the same up to this moment. The checkers judge the new run.',
+    zh: '此刻之前的运行保持不变，检查器将重新判定新的运行。',
+  },
   group: { en: 'Group', zh: '组' },
   inGroup: { en: '{fault} (group {n})', zh: '{fault}（第 {n} 组）' },
   leaderFault: { en: 'The leader crashes', zh: '领导者崩溃' },
   majorityFault: { en: 'A majority crashes', zh: '多数成员崩溃' },
   allFault: { en: 'All members are cut off', zh: '全部成员被网络隔开' },
-  groupForkHint: { en: 'Groups share nodes, so the fault can also reach other groups.', zh: '各组共用节点，因此故障也可能波及其他组。' },
+  groupForkHint: {
+    en: 'Groups share nodes, so the fault can also reach other groups.',
+    zh: '各组共用节点，因此故障也可能波及其他组。',
+  },
   groupsStart: { en: 'The groups are still starting. Go to a later moment.', zh: '各组仍在启动，请前进到稍后的时刻。' },
   unfork: { en: 'Undo the fork', zh: '撤销分叉' },
   play: { en: 'Play or pause', zh: '播放或暂停' },
@@ -96,7 +111,10 @@ const WORDS = {
   endPresenting: { en: 'End the presentation', zh: '结束演示' },
   runOnReal: { en: 'Run it on real processes', zh: '在真实进程上运行' },
   runOrCancel: { en: 'Run it on real processes, or cancel', zh: '在真实进程上运行，或取消' },
-  realHint: { en: 'A cluster starts in a scratch folder on this machine, and is removed afterwards.', zh: '将在本机的临时目录中启动一个集群，结束后自动清除。' },
+  realHint: {
+    en: 'A cluster starts in a scratch folder on this machine, and is removed afterwards.',
+    zh: '将在本机的临时目录中启动一个集群，结束后自动清除。',
+  },
   notOnReal: { en: 'Only the simulator can run it with these assumptions.', zh: '这组假设只能在模拟器中运行。' },
   toSimulation: { en: 'Back to the simulation', zh: '返回模拟' },
   steps: { en: 'Steps', zh: '步骤' },
@@ -113,7 +131,10 @@ type Values = Readonly<Record<string, string | number>>
 
 /** Fills each `{name}` for which a value is given. The text may quote a link, so a name can be anything. */
 export const filledIn = (text: string, values: Values, locale: string): string =>
-  text.replace(/\{(\w+)\}/g, (whole, name: string) => (Object.hasOwn(values, name) ? values[name] : null)?.toLocaleString(locale) ?? whole)
+  text.replace(
+    /\{(\w+)\}/g,
+    (whole, name: string) => (Object.hasOwn(values, name) ? values[name] : null)?.toLocaleString(locale) ?? whole,
+  )
 
 export function useWords() {
   const { locale } = useI18n()

@@ -1,4 +1,6 @@
-/** The line to a worker that runs scenarios. The worker starts with the first call, and answers calls in their order. */
+/**
+ * The line to a worker that runs scenarios. The worker starts with the first call, and answers calls in their order.
+ */
 import type { Question, Scenario, Verdict } from '../../../../theory'
 import { startWorker } from '../../composables/simulation/link'
 import type { Trials, TrialsAnswer, TrialsCall } from '../../composables/simulation/trials'
@@ -7,11 +9,16 @@ export class WorkerLine {
   #worker: Worker | null = null
   #waiting: ((answer: TrialsAnswer) => void)[] = []
 
-  call<Method extends keyof Trials>(method: Method, ...values: Parameters<Trials[Method]>): Promise<ReturnType<Trials[Method]>> {
+  call<Method extends keyof Trials>(
+    method: Method,
+    ...values: Parameters<Trials[Method]>
+  ): Promise<ReturnType<Trials[Method]>> {
     this.#worker ??= this.#start()
     this.#worker.postMessage({ method, values } satisfies TrialsCall)
     return new Promise((resolve, reject) => {
-      this.#waiting.push((answer) => ('value' in answer ? resolve(answer.value as ReturnType<Trials[Method]>) : reject(new Error(answer.failure))))
+      this.#waiting.push((answer) =>
+        'value' in answer ? resolve(answer.value as ReturnType<Trials[Method]>) : reject(new Error(answer.failure)),
+      )
     })
   }
 
@@ -31,7 +38,9 @@ export class WorkerLine {
 
   #start(): Worker {
     const worker = startWorker()
-    worker.onmessage = ({ data }: MessageEvent<TrialsAnswer>) => { this.#waiting.shift()?.(data) }
+    worker.onmessage = ({ data }: MessageEvent<TrialsAnswer>) => {
+      this.#waiting.shift()?.(data)
+    }
     worker.onerror = ({ message = 'The worker did not start.' }) => {
       const waiting = this.#waiting
       this.end()

@@ -19,7 +19,11 @@ const engines = useEngines()
 const engine = computed(() => engines.value.find(({ id }) => id === clusters.byId(props.observation.clusterId)?.kind))
 const isAdding = ref(false)
 // The drawer closes as soon as the member is gone, which may be before the answer comes.
-const { run: forget, busy, failure } = useRequest(async () => {
+const {
+  run: forget,
+  busy,
+  failure,
+} = useRequest(async () => {
   const { clusterId, nodeId, name } = props.observation
   const result = await client.call('engines.forget', { clusterId, nodeId })
   if (result.ok) toasts.show(t('attach.member.removed', { name }))
@@ -29,14 +33,25 @@ const { run: forget, busy, failure } = useRequest(async () => {
 
 <template>
   <div v-if="engine && observation.reachability !== 'ok'" class="attached">
-    <Button v-if="observation.reachability === 'auth-failed'" size="s" @press="router.push({ name: 'credentials', params: { clusterId: observation.clusterId } })">{{ t('shell.menu.credentials') }}</Button>
+    <Button
+      v-if="observation.reachability === 'auth-failed'"
+      size="s"
+      @press="router.push({ name: 'credentials', params: { clusterId: observation.clusterId } })"
+      >{{ t('shell.menu.credentials') }}</Button
+    >
     <Button size="s" @press="isAdding = true">{{ t('attach.member.other') }}</Button>
-    <Button v-if="engine.forgetsMembers" size="s" variant="danger" :busy="busy" @press="forget()">{{ t('attach.member.remove') }}</Button>
+    <Button v-if="engine.forgetsMembers" size="s" variant="danger" :busy="busy" @press="forget()">{{
+      t('attach.member.remove')
+    }}</Button>
     <Remedy v-if="failure" role="alert" :failure="failure" />
     <AddEndpointDialog v-if="isAdding" :cluster-id="observation.clusterId" @close="isAdding = false" />
   </div>
 </template>
 
 <style scoped>
-.attached { display: flex; flex-wrap: wrap; gap: var(--space-2); }
+.attached {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-2);
+}
 </style>

@@ -35,13 +35,26 @@ const format = useFormat()
 const glyph = computed(() => glyphOf(props.node, new Map(props.process ? [[props.node.id, props.process]] : [])))
 /** The list of groups tells of the others. */
 const GROUPS_TOLD_MAX = 3
-const groups = computed(() => (props.observation ? saidBy({ ...props.observation, groups: props.observation.groups.slice(0, GROUPS_TOLD_MAX) }, props.nameOf) : []))
+const groups = computed(() =>
+  props.observation
+    ? saidBy({ ...props.observation, groups: props.observation.groups.slice(0, GROUPS_TOLD_MAX) }, props.nameOf)
+    : [],
+)
 const actions = computed(() => (props.process ? actionsFor(props.process) : []))
-const claimOf = (value: string | { readonly unknown: string }): { value: string; by: string; atMs: number } | { unknown: string; by: string; atMs: number } => {
+const claimOf = (
+  value: string | { readonly unknown: string },
+): { value: string; by: string; atMs: number } | { unknown: string; by: string; atMs: number } => {
   const said = { by: props.node.id, atMs: props.observation?.atMs ?? 0 }
   return typeof value === 'string' ? { value, ...said } : { unknown: value.unknown, ...said }
 }
-const told = (key: string, value: string): string => (key === 'role' ? t(`drawing.roles.${value}`) : key !== 'epoch' && /^\d+$/.test(value) ? format.value.number(BigInt(value)) : value === '∅' ? t('topology.said.nobody') : value)
+const told = (key: string, value: string): string =>
+  key === 'role'
+    ? t(`drawing.roles.${value}`)
+    : key !== 'epoch' && /^\d+$/.test(value)
+      ? format.value.number(BigInt(value))
+      : value === '∅'
+        ? t('topology.said.nobody')
+        : value
 const storage = computed(() => {
   const used = props.observation?.storage.usedBytes
   return used === undefined || isUnknown(used) ? null : format.value.bytes(used)
@@ -49,90 +62,233 @@ const storage = computed(() => {
 function extraText(key: string, value: string | number | bigint | boolean): string {
   if (typeof value === 'boolean') return t(value ? 'member.yes' : 'member.no')
   if (typeof value !== 'number') return String(value)
-  return key.endsWith('Ms') ? format.value.milliseconds(value) : Number.isInteger(value) ? String(value) : format.value.number(value, 2)
+  return key.endsWith('Ms')
+    ? format.value.milliseconds(value)
+    : Number.isInteger(value)
+      ? String(value)
+      : format.value.number(value, 2)
 }
 const known = (key: string): string | null => (i18n.te(`member.extras.${key}`) ? t(`member.extras.${key}`) : null)
 const extras = computed(() => [
   { name: t('member.id'), text: props.node.id, isId: true },
-  ...Object.entries(props.observation?.extras ?? {}).map(([key, value]) => ({ name: extraName(key, known), text: extraText(key, value), isId: typeof value === 'string' || /id$/i.test(key) })),
+  ...Object.entries(props.observation?.extras ?? {}).map(([key, value]) => ({
+    name: extraName(key, known),
+    text: extraText(key, value),
+    isId: typeof value === 'string' || /id$/i.test(key),
+  })),
 ])
 </script>
 
 <template>
   <div class="detail">
     <header>
-      <svg width="52" height="52" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="glyph" :stale="node.stale" /></svg>
+      <svg width="52" height="52" viewBox="-30 -30 60 60" aria-hidden="true">
+        <GlyphShape :glyph="glyph" :stale="node.stale" />
+      </svg>
       <div>
-        <p class="role">{{ t(`drawing.roles.${roleKeyOf(node, glyph)}`) }} <Badge v-if="node.half || !node.voter" outline>{{ t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter') }}</Badge></p>
-        <p class="mono faint"><template v-if="host !== null">{{ host }} · </template>{{ node.endpoint }} <CopyButton bare :text="node.endpoint" :label="t('member.copy', { what: t('topology.columns.endpoint') })" /></p>
+        <p class="role">
+          {{ t(`drawing.roles.${roleKeyOf(node, glyph)}`) }}
+          <Badge v-if="node.half || !node.voter" outline>{{
+            t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter')
+          }}</Badge>
+        </p>
+        <p class="mono faint">
+          <template v-if="host !== null">{{ host }} · </template>{{ node.endpoint }}
+          <CopyButton bare :text="node.endpoint" :label="t('member.copy', { what: t('topology.columns.endpoint') })" />
+        </p>
         <p v-if="observation?.clientAddress" class="faint">
           {{ t('clientAddress.title') }} <span class="mono">{{ observation.clientAddress }}</span>
-          <CopyButton bare :text="observation.clientAddress" :label="t('member.copy', { what: t('clientAddress.title') })" />
+          <CopyButton
+            bare
+            :text="observation.clientAddress"
+            :label="t('member.copy', { what: t('clientAddress.title') })"
+          />
         </p>
         <p v-if="observation" class="faint">
           {{ t(`topology.paths.${observation.source.path}`) }} ·
-          <StaleBadge v-if="node.stale" :at-ms="observation.atMs" :now-ms="viewMs" /><AgeText v-else :at-ms="observation.atMs" :now-ms="viewMs" />
+          <StaleBadge v-if="node.stale" :at-ms="observation.atMs" :now-ms="viewMs" /><AgeText
+            v-else
+            :at-ms="observation.atMs"
+            :now-ms="viewMs"
+          />
         </p>
         <FenceChip v-if="!isUnknown(node.fence)" :fence="node.fence" />
       </div>
     </header>
-    <p v-if="observation && observation.reachability !== 'ok'" class="reason">{{ t(`topology.reachability.${observation.reachability}`) }}<span v-if="observation.reason" class="said" lang="en">{{ observation.reason }}</span></p>
+    <p v-if="observation && observation.reachability !== 'ok'" class="reason">
+      {{ t(`topology.reachability.${observation.reachability}`)
+      }}<span v-if="observation.reason" class="said" lang="en">{{ observation.reason }}</span>
+    </p>
     <p v-if="!observation" class="reason">{{ t('topology.neverHeard') }}</p>
     <AttachedMember v-if="observation && viewMs === null" :key="node.id" :observation="observation" />
-    <div v-if="actions.length" class="actions" role="toolbar" :aria-label="t('sandbox.actions.label', { name: node.name })">
-      <Button v-for="action of actions" :key="action" size="s" :variant="isHarsh(action) ? 'danger' : 'default'" :busy="busy" @press="emit('act', action)">{{ t(`sandbox.actions.${action}`) }}</Button>
+    <div
+      v-if="actions.length"
+      class="actions"
+      role="toolbar"
+      :aria-label="t('sandbox.actions.label', { name: node.name })"
+    >
+      <Button
+        v-for="action of actions"
+        :key="action"
+        size="s"
+        :variant="isHarsh(action) ? 'danger' : 'default'"
+        :busy="busy"
+        @press="emit('act', action)"
+        >{{ t(`sandbox.actions.${action}`) }}</Button
+      >
     </div>
     <section v-for="{ group, lines } of groups" :key="group.groupId">
-      <h3>{{ group.purpose ? t('route.belongs.configuration-group') : groups.length > 1 && !group.route ? group.groupId : t('topology.said.heading', { name: node.name }) }}</h3>
+      <h3>
+        {{
+          group.purpose
+            ? t('route.belongs.configuration-group')
+            : groups.length > 1 && !group.route
+              ? group.groupId
+              : t('topology.said.heading', { name: node.name })
+        }}
+      </h3>
       <dl>
         <template v-for="line of lines" :key="line.key">
-          <dt>{{ line.key === 'epoch' && !isUnknown(group.fence) ? t(`drawing.epochs.${group.fence.kind}`, { value: '' }) : t(`topology.said.${line.key}`) }}</dt>
-          <dd><ClaimText :claim="claimOf(line.value)" :by-name="node.name" :now-ms="viewMs" :text="typeof line.value === 'string' ? told(line.key, line.value) : '–'" /></dd>
+          <dt>
+            {{
+              line.key === 'epoch' && !isUnknown(group.fence)
+                ? t(`drawing.epochs.${group.fence.kind}`, { value: '' })
+                : t(`topology.said.${line.key}`)
+            }}
+          </dt>
+          <dd>
+            <ClaimText
+              :claim="claimOf(line.value)"
+              :by-name="node.name"
+              :now-ms="viewMs"
+              :text="typeof line.value === 'string' ? told(line.key, line.value) : '–'"
+            />
+          </dd>
         </template>
       </dl>
     </section>
-    <p v-if="observation && (observation.hasMoreGroups || observation.groups.length > groups.length)" class="faint">{{ t('groups.ofMember') }}</p>
+    <p v-if="observation && (observation.hasMoreGroups || observation.groups.length > groups.length)" class="faint">
+      {{ t('groups.ofMember') }}
+    </p>
     <section v-if="links.length">
       <h3>{{ t('topology.linksOf', { name: node.name }) }}</h3>
       <ul class="links">
         <li v-for="link of links" :key="link.to">
           <button type="button" class="link" :class="link.state" @click="emit('selectLink', link.from, link.to)">
-            <span>→ {{ nameOf(link.to) }}</span><span>{{ t(`drawing.linkState.${link.state}`) }}</span><span class="figure">{{ rttText(link.rttMs, locale) ?? '–' }}</span>
+            <span>→ {{ nameOf(link.to) }}</span><span>{{ t(`drawing.linkState.${link.state}`) }}</span
+            ><span class="figure">{{ rttText(link.rttMs, locale) ?? '–' }}</span>
           </button>
-          <p v-if="ratesOf(link).length" class="faint rates">{{ ratesOf(link).map((rate) => `${kindText(rate.kind, t)} ${format.number(rate.perSecond, rate.perSecond < 10 ? 1 : 0)}/s`).join(' · ') }}</p>
+          <p v-if="ratesOf(link).length" class="faint rates">
+            {{
+              ratesOf(link)
+                .map(
+                  (rate) => `${kindText(rate.kind, t)} ${format.number(rate.perSecond, rate.perSecond < 10 ? 1 : 0)}/s`,
+                )
+                .join(' · ')
+            }}
+          </p>
         </li>
       </ul>
     </section>
-    <ZoneField v-if="observation && node.expected && viewMs === null" :key="node.id" :cluster-id="observation.clusterId" :node-id="node.id" :zone="node.domain ?? ''" />
+    <ZoneField
+      v-if="observation && node.expected && viewMs === null"
+      :key="node.id"
+      :cluster-id="observation.clusterId"
+      :node-id="node.id"
+      :zone="node.domain ?? ''"
+    />
     <section v-if="observation">
       <h3>{{ t('topology.more') }}</h3>
       <dl>
-        <dt>{{ t('topology.said.rtt') }}</dt><dd>{{ isUnknown(observation.rttMs) ? '–' : format.milliseconds(observation.rttMs) }}</dd>
-        <dt>{{ t('topology.said.version') }}</dt><dd>{{ isUnknown(observation.version) ? '–' : observation.version }}</dd>
-        <dt>{{ t('topology.said.storage') }}</dt><dd>{{ storage ?? '–' }}</dd>
+        <dt>{{ t('topology.said.rtt') }}</dt>
+        <dd>{{ isUnknown(observation.rttMs) ? '–' : format.milliseconds(observation.rttMs) }}</dd>
+        <dt>{{ t('topology.said.version') }}</dt>
+        <dd>{{ isUnknown(observation.version) ? '–' : observation.version }}</dd>
+        <dt>{{ t('topology.said.storage') }}</dt>
+        <dd>{{ storage ?? '–' }}</dd>
         <template v-for="{ name, text, isId } of extras" :key="name">
-          <dt>{{ name }}</dt><dd :class="{ mono: isId }">{{ text }}<CopyButton v-if="isId" bare :text="text" :label="t('member.copy', { what: name })" /></dd>
+          <dt>{{ name }}</dt>
+          <dd :class="{ mono: isId }">
+            {{ text }}<CopyButton v-if="isId" bare :text="text" :label="t('member.copy', { what: name })" />
+          </dd>
         </template>
       </dl>
-      <p v-for="alarm of observation.alarms" :key="`${alarm.code} ${alarm.about ?? ''}`" class="reason"><b>{{ alarm.code }}</b> {{ alarm.text }}</p>
+      <p v-for="alarm of observation.alarms" :key="`${alarm.code} ${alarm.about ?? ''}`" class="reason">
+        <b>{{ alarm.code }}</b> {{ alarm.text }}
+      </p>
     </section>
   </div>
 </template>
 
 <style scoped>
-.detail { display: flex; flex-direction: column; gap: var(--space-4); }
-header { display: flex; gap: var(--space-3); align-items: flex-start; }
-.role { font-weight: var(--weight-strong); }
-.reason { padding: var(--space-2); font-size: var(--text-s); color: var(--state-lost); background: var(--state-lost-soft); border-radius: var(--radius-s); }
-.said { display: block; color: var(--text-2); }
-.actions { display: flex; flex-wrap: wrap; gap: var(--space-2); }
-h3 { margin-bottom: var(--space-1); }
-dl { display: grid; grid-template-columns: auto 1fr; gap: 3px var(--space-3); margin: 0; }
-dt { color: var(--text-3); font-size: var(--text-s); align-self: center; }
-dd { text-align: right; overflow-wrap: anywhere; }
-.link { display: grid; grid-template-columns: 1fr auto 72px; gap: var(--space-2); width: 100%; padding: 3px var(--space-2); border: 0; background: none; text-align: left; border-radius: var(--radius-s); }
-.link:hover { background: var(--surface-hover); }
-.link.down { color: var(--state-lost); }
-.link .figure { text-align: right; }
-.rates { padding-left: var(--space-4); }
+.detail {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-4);
+}
+header {
+  display: flex;
+  gap: var(--space-3);
+  align-items: flex-start;
+}
+.role {
+  font-weight: var(--weight-strong);
+}
+.reason {
+  padding: var(--space-2);
+  font-size: var(--text-s);
+  color: var(--state-lost);
+  background: var(--state-lost-soft);
+  border-radius: var(--radius-s);
+}
+.said {
+  display: block;
+  color: var(--text-2);
+}
+.actions {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-2);
+}
+h3 {
+  margin-bottom: var(--space-1);
+}
+dl {
+  display: grid;
+  grid-template-columns: auto 1fr;
+  gap: 3px var(--space-3);
+  margin: 0;
+}
+dt {
+  color: var(--text-3);
+  font-size: var(--text-s);
+  align-self: center;
+}
+dd {
+  text-align: right;
+  overflow-wrap: anywhere;
+}
+.link {
+  display: grid;
+  grid-template-columns: 1fr auto 72px;
+  gap: var(--space-2);
+  width: 100%;
+  padding: 3px var(--space-2);
+  border: 0;
+  background: none;
+  text-align: left;
+  border-radius: var(--radius-s);
+}
+.link:hover {
+  background: var(--surface-hover);
+}
+.link.down {
+  color: var(--state-lost);
+}
+.link .figure {
+  text-align: right;
+}
+.rates {
+  padding-left: var(--space-4);
+}
 </style>

@@ -21,7 +21,13 @@ const turn = (by: number): void => void (wanted.value = (page.value + by + pages
 <template>
   <div class="paged">
     <div v-if="pages > 1" class="pages" role="group" :aria-label="label">
-      <span class="faint tabular" role="status">{{ t('many.rows', { from: format.number(from + 1), to: format.number(from + shown.length), count: format.number(rows.length) }) }}</span>
+      <span class="faint tabular" role="status">{{
+        t('many.rows', {
+          from: format.number(from + 1),
+          to: format.number(from + shown.length),
+          count: format.number(rows.length),
+        })
+      }}</span>
       <Button size="s" @press="turn(-1)">{{ t('many.previous') }}</Button>
       <Button size="s" @press="turn(1)">{{ t('many.next') }}</Button>
     </div>
@@ -30,6 +36,15 @@ const turn = (by: number): void => void (wanted.value = (page.value + by + pages
 </template>
 
 <style scoped>
-.paged { position: relative; }
-.pages { position: absolute; top: -4px; right: 0; display: flex; align-items: center; gap: var(--space-2); }
+.paged {
+  position: relative;
+}
+.pages {
+  position: absolute;
+  top: -4px;
+  right: 0;
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
+}
 </style>

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** Beside the drawing: the worst open incident, the members (its slot) and what else is open. With nothing open: the last week, and what is coming. */
+/**
+ * Beside the drawing: the worst open incident, the members (its slot) and what else is open. With nothing open: the
+ * last week, and what is coming.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
@@ -14,14 +17,20 @@ import { cardRoute } from '../../composables/incidents/useIncidentWords'
 import { FailureNotice, LoadingState, Panel } from '../../ui'
 import Coming from './Coming.vue'
 
-const props = defineProps<{ clusterId: string; observations: readonly NodeObservation[]; nameOf: (id: string) => string }>()
+const props = defineProps<{
+  clusterId: string
+  observations: readonly NodeObservation[]
+  nameOf: (id: string) => string
+}>()
 const emit = defineEmits<{ refill: [nodeId: string] }>()
 const LINES_MAX = 3
 const { t } = useI18n()
 const router = useRouter()
 const tellFailure = useFailure()
 const { open, lone, past, alerts, isRead, failure } = useClusterIncidents(props.clusterId)
-const cards = computed(() => [...open.value, ...lone.value].sort((one, other) => Number(one.isSilenced) - Number(other.isSilenced)))
+const cards = computed(() =>
+  [...open.value, ...lone.value].sort((one, other) => Number(one.isSilenced) - Number(other.isSilenced)),
+)
 const worst = computed(() => cards.value[0])
 const all = { name: 'alerts', params: { clusterId: props.clusterId } }
 const show = (incident: Incident): void => void router.push(cardRoute(incident))
@@ -30,11 +39,27 @@ const silence = ({ id }: Incident): void => void router.push({ ...all, query: { 
 
 <template>
   <div class="side-column">
-    <IncidentCard v-if="worst" :key="worst.id" brief leading :incident="worst" :alerts="alerts" :name-of="nameOf" @silence="silence(worst)" @refill="emit('refill', $event)" />
+    <IncidentCard
+      v-if="worst"
+      :key="worst.id"
+      brief
+      leading
+      :incident="worst"
+      :alerts="alerts"
+      :name-of="nameOf"
+      @silence="silence(worst)"
+      @refill="emit('refill', $event)"
+    />
     <Panel v-else-if="isRead" flush :heading="t('incidents.nothingOpen')">
       <template #tools><RouterLink :to="all">{{ t('incidents.all') }}</RouterLink></template>
       <LastWeek :cluster-id="clusterId" :incidents="past" @choose="show" />
-      <IncidentLine v-for="incident of past.slice(0, LINES_MAX)" :key="incident.id" brief :incident="incident" @choose="show" />
+      <IncidentLine
+        v-for="incident of past.slice(0, LINES_MAX)"
+        :key="incident.id"
+        brief
+        :incident="incident"
+        @choose="show"
+      />
       <p v-if="past.length === 0" class="none faint">{{ t('incidents.nonePast') }}</p>
     </Panel>
     <FailureNotice v-else-if="failure" :words="tellFailure(failure)" :title="t('incidents.unavailable')" />
@@ -42,16 +67,38 @@ const silence = ({ id }: Incident): void => void router.push({ ...all, query: { 
     <slot />
     <Panel v-if="cards.length > 1" flush :heading="t('incidents.alsoOpen')" :note="String(cards.length - 1)">
       <template #tools><RouterLink :to="all">{{ t('incidents.all') }}</RouterLink></template>
-      <IncidentLine v-for="incident of cards.slice(1, 1 + LINES_MAX)" :key="incident.id" brief :incident="incident" @choose="show" />
+      <IncidentLine
+        v-for="incident of cards.slice(1, 1 + LINES_MAX)"
+        :key="incident.id"
+        brief
+        :incident="incident"
+        @choose="show"
+      />
     </Panel>
     <Coming v-if="!worst" :cluster-id="clusterId" :observations="observations" :name-of="nameOf" />
   </div>
 </template>
 
 <style scoped>
-.side-column { position: relative; display: flex; flex-direction: column; gap: var(--space-3); min-width: 0; overflow-y: auto; }
-.side-column > :deep(*) { flex: none; }
-.side-column > :deep(:last-child) { flex-grow: 1; }
-a { font-size: var(--text-s); font-weight: var(--weight-medium); }
-.none { padding: 0 var(--space-3) var(--space-3); }
+.side-column {
+  position: relative;
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+  min-width: 0;
+  overflow-y: auto;
+}
+.side-column > :deep(*) {
+  flex: none;
+}
+.side-column > :deep(:last-child) {
+  flex-grow: 1;
+}
+a {
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+}
+.none {
+  padding: 0 var(--space-3) var(--space-3);
+}
 </style>

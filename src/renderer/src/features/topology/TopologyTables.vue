@@ -10,7 +10,14 @@ import GlyphShape from '../../ui/drawing/GlyphShape.vue'
 import { glyphOf, kindText, ratesOf, rttText, type ProcessStates } from '../../composables/drawing/drawing'
 import PagedRows from './PagedRows.vue'
 
-const props = defineProps<{ nodes: readonly TopologyNode[]; links: readonly TopologyLink[]; nameOf: (id: string) => string; processes: ProcessStates; selected: string | null; found: ReadonlySet<string> | null }>()
+const props = defineProps<{
+  nodes: readonly TopologyNode[]
+  links: readonly TopologyLink[]
+  nameOf: (id: string) => string
+  processes: ProcessStates
+  selected: string | null
+  found: ReadonlySet<string> | null
+}>()
 const emit = defineEmits<{ select: [nodeId: string]; selectLink: [from: string, to: string] }>()
 const { t, locale } = useI18n()
 const format = useFormat()
@@ -25,33 +32,90 @@ const fittingLinks = computed(() => props.links.filter(({ from, to }) => fits(fr
   <div class="tables">
     <PagedRows v-slot="{ shown }" :rows="fittingNodes" :label="t('topology.members')">
       <table>
-        <caption>{{ t('topology.members') }}</caption>
-        <thead><tr><th v-for="column of ['name', 'role', 'epoch', 'state', 'domain', 'endpoint', 'age']" :key="column" scope="col" :class="{ figure: FIGURES.includes(column) }">{{ t(`topology.columns.${column}`) }}</th></tr></thead>
+        <caption>
+          {{ t('topology.members') }}
+        </caption>
+        <thead>
+          <tr>
+            <th
+              v-for="column of ['name', 'role', 'epoch', 'state', 'domain', 'endpoint', 'age']"
+              :key="column"
+              scope="col"
+              :class="{ figure: FIGURES.includes(column) }"
+            >
+              {{ t(`topology.columns.${column}`) }}
+            </th>
+          </tr>
+        </thead>
         <tbody>
           <tr v-for="node of shown" :key="node.id" :class="{ selected: node.id === selected }">
             <th scope="row"><button type="button" @click="emit('select', node.id)">{{ node.name }}</button></th>
-            <td><span class="role"><svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true"><GlyphShape :glyph="glyphOf(node, processes)" /></svg>{{ t(`drawing.roles.${glyphOf(node, processes)}`) }}<template v-if="node.half || !node.voter"> · {{ t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter') }}</template></span></td>
+            <td>
+              <span class="role"
+                ><svg width="16" height="16" viewBox="-30 -30 60 60" aria-hidden="true">
+                  <GlyphShape :glyph="glyphOf(node, processes)" /></svg
+                >{{ t(`drawing.roles.${glyphOf(node, processes)}`)
+                }}<template v-if="node.half || !node.voter">
+                  · {{ t(node.half ? `drawing.halves.${node.half}` : 'drawing.nonVoter') }}</template
+                ></span
+              >
+            </td>
             <td><FenceChip v-if="!isUnknown(node.fence)" :fence="node.fence" bare /><template v-else>–</template></td>
-            <td>{{ t(`topology.reachability.${node.reachability}`) }}<template v-if="node.stale"> · {{ t('drawing.stale') }}</template></td>
+            <td>
+              {{ t(`topology.reachability.${node.reachability}`)
+              }}<template v-if="node.stale"> · {{ t('drawing.stale') }}</template>
+            </td>
             <td>{{ node.domain ?? '–' }}</td>
             <td class="mono">{{ node.endpoint }}</td>
-            <td class="figure">{{ node.heardAtMs === null || node.reachability !== 'ok' ? '–' : format.span(Math.max(0, time.atMs - node.heardAtMs)) }}</td>
+            <td class="figure">
+              {{
+                node.heardAtMs === null || node.reachability !== 'ok'
+                  ? '–'
+                  : format.span(Math.max(0, time.atMs - node.heardAtMs))
+              }}
+            </td>
           </tr>
         </tbody>
       </table>
     </PagedRows>
     <PagedRows v-slot="{ shown }" :rows="fittingLinks" :label="t('topology.links')">
       <table>
-        <caption>{{ t('topology.links') }}</caption>
-        <thead><tr><th v-for="column of ['from', 'to', 'state', 'rtt', 'bytes', 'messages']" :key="column" scope="col" :class="{ figure: FIGURES.includes(column) }">{{ t(`topology.columns.${column}`) }}</th></tr></thead>
+        <caption>
+          {{ t('topology.links') }}
+        </caption>
+        <thead>
+          <tr>
+            <th
+              v-for="column of ['from', 'to', 'state', 'rtt', 'bytes', 'messages']"
+              :key="column"
+              scope="col"
+              :class="{ figure: FIGURES.includes(column) }"
+            >
+              {{ t(`topology.columns.${column}`) }}
+            </th>
+          </tr>
+        </thead>
         <tbody>
           <tr v-for="link of shown" :key="`${link.from}>${link.to}`">
-            <th scope="row"><button type="button" @click="emit('selectLink', link.from, link.to)">{{ nameOf(link.from) }}</button></th>
+            <th scope="row">
+              <button type="button" @click="emit('selectLink', link.from, link.to)">{{ nameOf(link.from) }}</button>
+            </th>
             <td>{{ nameOf(link.to) }}</td>
             <td :class="link.state">{{ t(`drawing.linkState.${link.state}`) }}</td>
             <td class="figure">{{ rttText(link.rttMs, locale) ?? '–' }}</td>
-            <td class="figure">{{ isUnknown(link.bytesPerSecond) ? '–' : `${format.bytes(link.bytesPerSecond)}/s` }}</td>
-            <td>{{ ratesOf(link).map((rate) => `${kindText(rate.kind, t)} ${format.number(rate.perSecond, rate.perSecond < 10 ? 1 : 0)}/s`).join(' · ') || '–' }}</td>
+            <td class="figure">
+              {{ isUnknown(link.bytesPerSecond) ? '–' : `${format.bytes(link.bytesPerSecond)}/s` }}
+            </td>
+            <td>
+              {{
+                ratesOf(link)
+                  .map(
+                    (rate) =>
+                      `${kindText(rate.kind, t)} ${format.number(rate.perSecond, rate.perSecond < 10 ? 1 : 0)}/s`,
+                  )
+                  .join(' · ') || '–'
+              }}
+            </td>
           </tr>
         </tbody>
       </table>
@@ -60,14 +124,53 @@ const fittingLinks = computed(() => props.links.filter(({ from, to }) => fits(fr
 </template>
 
 <style scoped>
-.tables { display: flex; flex-direction: column; gap: var(--space-6); padding: var(--space-4); overflow: auto; height: 100%; }
-table { width: 100%; font-variant-numeric: tabular-nums; }
-caption { text-align: left; font-weight: var(--weight-strong); padding-bottom: var(--space-2); }
-th, td { padding: 4px var(--space-3) 4px 0; border-bottom: 1px solid var(--line); text-align: left; white-space: nowrap; }
-th.figure, td.figure { text-align: right; }
-th button { padding: 0; border: 0; background: none; color: var(--accent); font-weight: var(--weight-medium); }
-th button:hover { text-decoration: underline; }
-.selected { background: var(--surface-selected); }
-.role { display: inline-flex; align-items: center; gap: 5px; }
-.down { color: var(--state-lost); }
+.tables {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-6);
+  padding: var(--space-4);
+  overflow: auto;
+  height: 100%;
+}
+table {
+  width: 100%;
+  font-variant-numeric: tabular-nums;
+}
+caption {
+  text-align: left;
+  font-weight: var(--weight-strong);
+  padding-bottom: var(--space-2);
+}
+th,
+td {
+  padding: 4px var(--space-3) 4px 0;
+  border-bottom: 1px solid var(--line);
+  text-align: left;
+  white-space: nowrap;
+}
+th.figure,
+td.figure {
+  text-align: right;
+}
+th button {
+  padding: 0;
+  border: 0;
+  background: none;
+  color: var(--accent);
+  font-weight: var(--weight-medium);
+}
+th button:hover {
+  text-decoration: underline;
+}
+.selected {
+  background: var(--surface-selected);
+}
+.role {
+  display: inline-flex;
+  align-items: center;
+  gap: 5px;
+}
+.down {
+  color: var(--state-lost);
+}
 </style>

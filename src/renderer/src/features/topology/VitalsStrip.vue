@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** Six small charts of the most telling vitals, with one stretch of time and one crosshair. A press opens that row of the Health page. */
+/**
+ * Six small charts of the most telling vitals, with one stretch of time and one crosshair. A press opens that row of
+ * the Health page.
+ */
 import { computed, defineAsyncComponent } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRouter } from 'vue-router'
@@ -17,7 +20,18 @@ import { useReported, useVitals, useVitalWords } from '../../composables/vitals/
 /** The drawing does not wait for the library of the charts. */
 const TimeChart = defineAsyncComponent(() => import('../../composables/charts/TimeChart.vue'))
 /** The most telling first. Later ones take the place of those that no member reports. */
-const ROWS = ['requests', 'flush', 'commit', 'pending', 'answer', 'database', 'memory', 'files', 'clock', 'failed'].flatMap((id) => [...recentRows('p99'), DATABASE].filter((row) => row.id === id))
+const ROWS = [
+  'requests',
+  'flush',
+  'commit',
+  'pending',
+  'answer',
+  'database',
+  'memory',
+  'files',
+  'clock',
+  'failed',
+].flatMap((id) => [...recentRows('p99'), DATABASE].filter((row) => row.id === id))
 const TILES_MAX = 6
 /** Below two, so that even the shortest stretch has whole minutes: times with seconds would overlap. */
 const TICKS_MAX = 1.9
@@ -33,38 +47,73 @@ const { titleOf, textOf, reasonOf } = useVitalWords(props.clusterId)
 const { moment } = useClusterMoment(props.clusterId)
 const derivation = useDerivation(props.clusterId)
 const openedAtMs = time.nowMs
-const isIdle = computed(() => time.nowMs - openedAtMs > IDLE_EVERY_MS && derivation.value?.need === 'well' && moment.value?.observations.every((said) => vitalOf(said, 'requests-per-second') === 0))
+const isIdle = computed(
+  () =>
+    time.nowMs - openedAtMs > IDLE_EVERY_MS &&
+    derivation.value?.need === 'well' &&
+    moment.value?.observations.every((said) => vitalOf(said, 'requests-per-second') === 0),
+)
 const declared = useEngineRows(props.clusterId, () => 'p99')
 const reported = useReported(props.clusterId, () => declared.value ?? ROWS)
 const rows = computed(() => reported.value.slice(0, TILES_MAX))
-const { members, charted, range, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(props.clusterId, rows, useTimeRange(SPANS_MIN[1] * 60_000, props.clusterId), {
-  everyMs: () => (isIdle.value ? IDLE_EVERY_MS : 0), linesMax: LINES_MAX,
-})
+const { members, charted, range, failure, isLoading, cellsOf, whyNone, chartsOf } = useVitals(
+  props.clusterId,
+  rows,
+  useTimeRange(SPANS_MIN[1] * 60_000, props.clusterId),
+  { everyMs: () => (isIdle.value ? IDLE_EVERY_MS : 0), linesMax: LINES_MAX },
+)
 const { marks } = useMarks(props.clusterId, range)
 const { forecast, text: forecastText } = useForecast(props.clusterId)
 
 function figureOf(row: Row): { readonly figure: string | null; readonly note: string } {
   const cells = cellsOf(row)
-  const whole = wholeOf(row, cells.flatMap(({ value }) => (isUnknown(value) ? [] : [value])))
-  if (Number.isNaN(whole)) return { figure: null, note: row.percentile && whyNone(row) === 'not-measured' ? t('health.idle') : '' }
-  const whose = row.whole === 'sum' ? t('health.together') : t('health.highest', { name: cells.find(({ value }) => value === whole)?.name ?? '' })
+  const whole = wholeOf(
+    row,
+    cells.flatMap(({ value }) => (isUnknown(value) ? [] : [value])),
+  )
+  if (Number.isNaN(whole))
+    return { figure: null, note: row.percentile && whyNone(row) === 'not-measured' ? t('health.idle') : '' }
+  const whose =
+    row.whole === 'sum'
+      ? t('health.together')
+      : t('health.highest', { name: cells.find(({ value }) => value === whole)?.name ?? '' })
   return { figure: textOf(row, whole), note: row === DATABASE && forecast.value ? forecastText.value : whose }
 }
-const charts = computed(() => chartsOf(({ whole }) => (whole === 'sum' ? t('health.whole') : null)).map((chart) => ({
-  ...chart, formatValue: (value: number) => textOf(chart.row, value), to: { name: 'health', params: { clusterId: props.clusterId }, query: { row: chart.row.id } },
-})))
-const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
-  const why = whyNone(row)
-  return {
-    ...chart, ...figureOf(row), row, ceiling: (row === DATABASE ? forecast.value?.quota : undefined) ?? chart.ceiling,
-    reason: why === null ? t(failure.value ? 'health.noHistory' : isLoading.value ? 'page.loading' : 'health.noPoints') : reasonOf(row, why),
-  }
-}))
+const charts = computed(() =>
+  chartsOf(({ whole }) => (whole === 'sum' ? t('health.whole') : null)).map((chart) => ({
+    ...chart,
+    formatValue: (value: number) => textOf(chart.row, value),
+    to: { name: 'health', params: { clusterId: props.clusterId }, query: { row: chart.row.id } },
+  })),
+)
+const tiles = computed(() =>
+  charts.value.map(({ row, ...chart }) => {
+    const why = whyNone(row)
+    return {
+      ...chart,
+      ...figureOf(row),
+      row,
+      ceiling: (row === DATABASE ? forecast.value?.quota : undefined) ?? chart.ceiling,
+      reason:
+        why === null
+          ? t(failure.value ? 'health.noHistory' : isLoading.value ? 'page.loading' : 'health.noPoints')
+          : reasonOf(row, why),
+    }
+  }),
+)
 </script>
 
 <template>
-  <section class="vitals" :class="{ some: charted.length < members.length, many: tiles.length > 4 }" :aria-label="t('health.title')">
-    <div v-for="{ row, lines, ceiling, isEmpty, figure, note, reason, to, formatValue } of tiles" :key="row.id" class="tile">
+  <section
+    class="vitals"
+    :class="{ some: charted.length < members.length, many: tiles.length > 4 }"
+    :aria-label="t('health.title')"
+  >
+    <div
+      v-for="{ row, lines, ceiling, isEmpty, figure, note, reason, to, formatValue } of tiles"
+      :key="row.id"
+      class="tile"
+    >
       <RouterLink :to="to" :title="figure === null ? reason : note">
         <span class="title">{{ titleOf(row) }}</span>
         <b v-if="figure !== null">{{ figure }}</b><span v-else>{{ t('health.unknown') }}</span>
@@ -73,37 +122,116 @@ const tiles = computed(() => charts.value.map(({ row, ...chart }) => {
       <p v-if="isEmpty" class="none">{{ reason }}</p>
       <template v-else>
         <TimeChart
-          bare :label="titleOf(row)" :series="lines" :from-ms="range.fromMs" :to-ms="range.toMs" :locale="locale" :moment-ms="time.viewMs" :ceiling-at-least="ceiling" :marks="marks"
-          :cuts-peaks="row.percentile !== undefined" :format-value="formatValue" :no-value-text="t('page.noValue')" @seek="time.goTo" @click="router.push(to)"
+          bare
+          :label="titleOf(row)"
+          :series="lines"
+          :from-ms="range.fromMs"
+          :to-ms="range.toMs"
+          :locale="locale"
+          :moment-ms="time.viewMs"
+          :ceiling-at-least="ceiling"
+          :marks="marks"
+          :cuts-peaks="row.percentile !== undefined"
+          :format-value="formatValue"
+          :no-value-text="t('page.noValue')"
+          @seek="time.goTo"
+          @click="router.push(to)"
         />
         <TimeAxis class="axis" :range="range" :ticks-max="TICKS_MAX" :locale="locale" />
       </template>
     </div>
-    <p v-if="charted.length < members.length" class="which none">{{ t('many.charted', { count: members.length, names: charted.map(({ name }) => name).join(', ') }) }}</p>
+    <p v-if="charted.length < members.length" class="which none">
+      {{ t('many.charted', { count: members.length, names: charted.map(({ name }) => name).join(', ') }) }}
+    </p>
   </section>
 </template>
 
 <style scoped>
 .vitals {
-  display: grid; flex: none; grid-auto-columns: minmax(112px, 1fr); grid-auto-flow: column; height: clamp(116px, 16vh, 180px); margin: 0 var(--space-4) var(--space-3); overflow: auto hidden;
-  background: var(--surface-2); border: 1px solid var(--line); border-radius: var(--radius-m);
+  display: grid;
+  flex: none;
+  grid-auto-columns: minmax(112px, 1fr);
+  grid-auto-flow: column;
+  height: clamp(116px, 16vh, 180px);
+  margin: 0 var(--space-4) var(--space-3);
+  overflow: auto hidden;
+  background: var(--surface-2);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
 }
-.some { position: relative; padding-bottom: 20px; }
-.which { position: absolute; inset: auto var(--space-3) 2px; white-space: nowrap; }
-.tile { display: grid; grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr); min-height: 0; padding: var(--space-2) var(--space-3) 2px; }
-.axis { grid-row: 3; }
-.tile + .tile { border-left: 1px solid var(--line); }
-a { display: grid; grid-template: auto 24px / auto minmax(0, 1fr); column-gap: var(--space-2); align-items: baseline; color: var(--text-3); text-decoration: none; white-space: nowrap; }
-a:hover .title { text-decoration: underline; }
-b { font-size: var(--figure-m); font-weight: var(--weight-medium); line-height: 24px; color: var(--text-1); }
-.title, .note, .none { overflow: hidden; font-size: var(--text-s); text-overflow: ellipsis; }
-.title { grid-column: 1 / -1; font-weight: var(--weight-medium); color: var(--text-2); }
-.note { text-align: right; }
-.none { color: var(--text-3); }
+.some {
+  position: relative;
+  padding-bottom: 20px;
+}
+.which {
+  position: absolute;
+  inset: auto var(--space-3) 2px;
+  white-space: nowrap;
+}
+.tile {
+  display: grid;
+  grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr);
+  min-height: 0;
+  padding: var(--space-2) var(--space-3) 2px;
+}
+.axis {
+  grid-row: 3;
+}
+.tile + .tile {
+  border-left: 1px solid var(--line);
+}
+a {
+  display: grid;
+  grid-template: auto 24px / auto minmax(0, 1fr);
+  column-gap: var(--space-2);
+  align-items: baseline;
+  color: var(--text-3);
+  text-decoration: none;
+  white-space: nowrap;
+}
+a:hover .title {
+  text-decoration: underline;
+}
+b {
+  font-size: var(--figure-m);
+  font-weight: var(--weight-medium);
+  line-height: 24px;
+  color: var(--text-1);
+}
+.title,
+.note,
+.none {
+  overflow: hidden;
+  font-size: var(--text-s);
+  text-overflow: ellipsis;
+}
+.title {
+  grid-column: 1 / -1;
+  font-weight: var(--weight-medium);
+  color: var(--text-2);
+}
+.note {
+  text-align: right;
+}
+.none {
+  color: var(--text-3);
+}
 @media (min-height: 1000px) {
-  .many { grid-auto-flow: row; grid-template: repeat(2, minmax(0, 1fr)) / repeat(3, minmax(112px, 1fr)); height: 33vh; }
-  .many .tile:nth-child(4) { border-left: 0; }
-  .many .tile:nth-child(n + 4) { border-top: 1px solid var(--line); }
+  .many {
+    grid-auto-flow: row;
+    grid-template: repeat(2, minmax(0, 1fr)) / repeat(3, minmax(112px, 1fr));
+    height: 33vh;
+  }
+  .many .tile:nth-child(4) {
+    border-left: 0;
+  }
+  .many .tile:nth-child(n + 4) {
+    border-top: 1px solid var(--line);
+  }
 }
-@media (max-height: 520px) { .vitals { display: none; } }
+@media (max-height: 520px) {
+  .vitals {
+    display: none;
+  }
+}
 </style>

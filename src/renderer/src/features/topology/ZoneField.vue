@@ -12,13 +12,22 @@ const client = useConsole()
 const tellFailure = useFailure()
 const draft = ref(props.zone)
 const error = ref<string | null>(null)
-watch(() => props.zone, (zone) => (draft.value = zone))
+watch(
+  () => props.zone,
+  (zone) => (draft.value = zone),
+)
 async function save(): Promise<void> {
-  const kept = await client.call('clusters.zone', { clusterId: props.clusterId, nodeId: props.nodeId, zone: draft.value.trim() || null })
+  const kept = await client.call('clusters.zone', {
+    clusterId: props.clusterId,
+    nodeId: props.nodeId,
+    zone: draft.value.trim() || null,
+  })
   error.value = kept.ok ? null : lineOf(tellFailure(kept.error))
 }
 </script>
 
 <template>
-  <Field :label="t('member.zone')" :hint="t('member.zoneHint')" :error="error"><TextInput v-model="draft" :maxlength="ZONE_CHARACTERS_MAX" @change="save" /></Field>
+  <Field :label="t('member.zone')" :hint="t('member.zoneHint')" :error="error"
+    ><TextInput v-model="draft" :maxlength="ZONE_CHARACTERS_MAX" @change="save"
+  /></Field>
 </template>

@@ -1,4 +1,6 @@
-/** The menu of a member or a link, and what its entries do. Empty where the cluster is not local or the past is shown. */
+/**
+ * The menu of a member or a link, and what its entries do. Empty where the cluster is not local or the past is shown.
+ */
 import { computed, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { actionsFor, isHarsh, isNodeAction, type NodeAction } from '../../composables/sandbox/actions'
@@ -17,11 +19,19 @@ function liesFor(sandbox: Sandbox, nodeId: string, t: (key: string) => string): 
   if (!sandbox.mayLie.value) return []
   const lie = sandbox.faults.value.find(({ fault }) => fault.kind === 'lying' && fault.nodeId === nodeId)?.fault
   const now: Behaviour = lie?.kind === 'lying' ? lie.lie : 'honest'
-  return BEHAVIOURS.filter((each) => each !== now)
-    .map((each, at) => ({ id: `${LIE}${each}`, text: t(`sandbox.actions.behave.${each}`), danger: each !== 'honest', separatorBefore: at === 0 }))
+  return BEHAVIOURS.filter((each) => each !== now).map((each, at) => ({
+    id: `${LIE}${each}`,
+    text: t(`sandbox.actions.behave.${each}`),
+    danger: each !== 'honest',
+    separatorBefore: at === 0,
+  }))
 }
 
-export function useTopologyActions(sandbox: Sandbox, nameOf: (id: string) => string, nodes: () => readonly TopologyNode[]) {
+export function useTopologyActions(
+  sandbox: Sandbox,
+  nameOf: (id: string) => string,
+  nodes: () => readonly TopologyNode[],
+) {
   const { t } = useI18n()
   const aim = shallowRef<Aim>(null)
   /** What a dialog has to ask about the members. */
@@ -30,7 +40,9 @@ export function useTopologyActions(sandbox: Sandbox, nameOf: (id: string) => str
   const { cut } = sandbox
   const heading = computed(() => {
     if (!aim.value) return ''
-    return 'node' in aim.value ? nameOf(aim.value.node) : t('drawing.linkTitle', { from: nameOf(aim.value.from), to: nameOf(aim.value.to) })
+    return 'node' in aim.value
+      ? nameOf(aim.value.node)
+      : t('drawing.linkTitle', { from: nameOf(aim.value.from), to: nameOf(aim.value.to) })
   })
   const entries = computed<readonly MenuEntry[]>(() => {
     const target = aim.value
@@ -39,17 +51,34 @@ export function useTopologyActions(sandbox: Sandbox, nameOf: (id: string) => str
       const state = sandbox.processes.value.get(target.node)
       if (!state) return []
       const node = nodes().find((each) => each.id === target.node)
-      const asked = node ? memberActionsFor(node, nodes(), sandbox.protocol.value, sandbox.state.value?.shards !== undefined) : []
+      const asked = node
+        ? memberActionsFor(node, nodes(), sandbox.protocol.value, sandbox.state.value?.shards !== undefined)
+        : []
       return [
-        ...actionsFor(state).map((action) => ({ id: action, text: t(`sandbox.actions.${action}`), danger: isHarsh(action) })),
+        ...actionsFor(state).map((action) => ({
+          id: action,
+          text: t(`sandbox.actions.${action}`),
+          danger: isHarsh(action),
+        })),
         ...liesFor(sandbox, target.node, t),
-        ...asked.map((action, at) => ({ id: action, text: t(`sandbox.actions.${action}`), danger: action === 'remove', separatorBefore: at === 0 })),
+        ...asked.map((action, at) => ({
+          id: action,
+          text: t(`sandbox.actions.${action}`),
+          danger: action === 'remove',
+          separatorBefore: at === 0,
+        })),
       ]
     }
-    const restore: readonly MenuEntry[] = cut.value.has(`${target.from}>${target.to}`) ? [{ id: 'restore', text: t('sandbox.actions.restore') }] : []
+    const restore: readonly MenuEntry[] = cut.value.has(`${target.from}>${target.to}`)
+      ? [{ id: 'restore', text: t('sandbox.actions.restore') }]
+      : []
     return [
       ...restore,
-      { id: 'cutOne', text: t('sandbox.actions.cutFromTo', { from: nameOf(target.from), to: nameOf(target.to) }), danger: true },
+      {
+        id: 'cutOne',
+        text: t('sandbox.actions.cutFromTo', { from: nameOf(target.from), to: nameOf(target.to) }),
+        danger: true,
+      },
       { id: 'cutBoth', text: t('sandbox.actions.cutBoth'), danger: true },
       { id: 'slow', text: t('sandbox.actions.slow'), separatorBefore: true },
       { id: 'lossy', text: t('sandbox.actions.lossy') },
@@ -57,11 +86,13 @@ export function useTopologyActions(sandbox: Sandbox, nameOf: (id: string) => str
   })
 
   const actOnNode = (nodeId: string, action: NodeAction): void => void sandbox.node(nodeId, action)
-  const cutLink = (from: string, to: string, bothWays: boolean): void => void sandbox.addFault({ kind: 'link', from, to, bothWays, cut: true, ...UNHURT })
+  const cutLink = (from: string, to: string, bothWays: boolean): void =>
+    void sandbox.addFault({ kind: 'link', from, to, bothWays, cut: true, ...UNHURT })
   function restoreLink(from: string, to: string): void {
     for (const { id, fault } of sandbox.faults.value) {
       if (fault.kind !== 'link' || !fault.cut) continue
-      const meant = (fault.from === from && fault.to === to) || (fault.bothWays && fault.from === to && fault.to === from)
+      const meant =
+        (fault.from === from && fault.to === to) || (fault.bothWays && fault.from === to && fault.to === from)
       if (meant) void sandbox.removeFault(id)
     }
   }
@@ -78,11 +109,29 @@ export function useTopologyActions(sandbox: Sandbox, nameOf: (id: string) => str
     if (id === 'restore') restoreLink(from, to)
     else if (id === 'cutOne') cutLink(from, to, false)
     else if (id === 'cutBoth') cutLink(from, to, true)
-    else if (id === 'slow') void sandbox.addFault({ kind: 'link', from, to, bothWays: true, cut: false, ...UNHURT, latencyMs: 200, jitterMs: 20 })
-    else if (id === 'lossy') void sandbox.addFault({ kind: 'link', from, to, bothWays: true, cut: false, ...UNHURT, loss: 0.2 })
+    else if (id === 'slow')
+      void sandbox.addFault({
+        kind: 'link',
+        from,
+        to,
+        bothWays: true,
+        cut: false,
+        ...UNHURT,
+        latencyMs: 200,
+        jitterMs: 20,
+      })
+    else if (id === 'lossy')
+      void sandbox.addFault({ kind: 'link', from, to, bothWays: true, cut: false, ...UNHURT, loss: 0.2 })
   }
   return {
-    cut, heading, entries, asking, actOnNode, cutLink, restoreLink, choose,
+    cut,
+    heading,
+    entries,
+    asking,
+    actOnNode,
+    cutLink,
+    restoreLink,
+    choose,
     aimAtNode: (node: string) => void (aim.value = { node }),
     aimAtLink: (from: string, to: string) => void (aim.value = { from, to }),
     aimAtNothing: () => void (aim.value = null),

@@ -30,15 +30,36 @@ const sagaId = ref<string | null>(null)
     <div class="column">
       <InDoubt :shards="shards" :name="name" :is-heard="isHeard" />
       <Notice v-if="shards.table.commit === 'three-phase'" severity="warning">{{ t('shards.create.warning') }}</Notice>
-      <RunPanel :cluster-id="clusterId" :name="name" :disabled="!sandbox.canAct.value || sandbox.state.value?.phase !== 'running'" @saga="sagaId = $event" />
+      <RunPanel
+        :cluster-id="clusterId"
+        :name="name"
+        :disabled="!sandbox.canAct.value || sandbox.state.value?.phase !== 'running'"
+        @saga="sagaId = $event"
+      />
     </div>
     <Sagas v-model="sagaId" :sagas="shards.sagas" :left-out="shards.sagasLeftOut" :is-heard="isHeard" />
   </div>
 </template>
 
 <style scoped>
-.page { display: grid; grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); gap: var(--space-3); align-items: start; padding: var(--space-3) var(--space-4) var(--space-4); }
-.wide { grid-column: 1 / -1; }
-.column { display: grid; grid-template-columns: minmax(0, 1fr); gap: var(--space-3); }
-@media (max-width: 960px) { .page { grid-template-columns: minmax(0, 1fr); } }
+.page {
+  display: grid;
+  grid-template-columns: minmax(0, 3fr) minmax(0, 2fr);
+  gap: var(--space-3);
+  align-items: start;
+  padding: var(--space-3) var(--space-4) var(--space-4);
+}
+.wide {
+  grid-column: 1 / -1;
+}
+.column {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: var(--space-3);
+}
+@media (max-width: 960px) {
+  .page {
+    grid-template-columns: minmax(0, 1fr);
+  }
+}
 </style>

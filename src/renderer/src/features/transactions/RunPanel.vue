@@ -16,12 +16,20 @@ const { t } = useI18n()
 const [client, tellFailure] = [useConsole(), useFailure()]
 const kind = ref<'transaction' | 'saga'>('transaction')
 /** What was typed stays while the user looks at the other kind. */
-const drafts = ref<Record<typeof kind.value, { example: ExampleName; text: string }>>({ transaction: { example: 'accounts', text: EXAMPLES.accounts.text }, saga: { example: 'trip', text: EXAMPLES.trip.text } })
+const drafts = ref<Record<typeof kind.value, { example: ExampleName; text: string }>>({
+  transaction: { example: 'accounts', text: EXAMPLES.accounts.text },
+  saga: { example: 'trip', text: EXAMPLES.trip.text },
+})
 const draft = computed(() => drafts.value[kind.value])
 const lines = computed(() => draft.value.text.split('\n').length)
 const busy = ref(false)
 const failure = shallowRef<Failure | null>(null)
-const ended = shallowRef<{ key: string; isWell: boolean; words: Record<string, unknown>; read: readonly { readonly key: string; readonly value: string | null }[] } | null>(null)
+const ended = shallowRef<{
+  key: string
+  isWell: boolean
+  words: Record<string, unknown>
+  read: readonly { readonly key: string; readonly value: string | null }[]
+} | null>(null)
 const wrongLine = computed(() => Number(/\bline (\d+)/i.exec(failure.value?.message ?? '')?.[1]))
 watch([kind, () => draft.value.text], () => (failure.value = ended.value = null))
 
@@ -33,14 +41,25 @@ async function run(): Promise<void> {
   if (kind.value === 'saga') {
     const result = await client.call('transactions.saga', input)
     if (!result.ok) failure.value = result.error
-    else ended.value = { key: `saga.${result.value.outcome}`, isWell: result.value.outcome === 'done', words: { id: result.value.id }, read: [] }
+    else
+      ended.value = {
+        key: `saga.${result.value.outcome}`,
+        isWell: result.value.outcome === 'done',
+        words: { id: result.value.id },
+        read: [],
+      }
     if (result.ok && result.value.id !== null) emit('saga', result.value.id)
   } else {
     const result = await client.call('transactions.run', input)
     if (!result.ok) failure.value = result.error
     else {
       const { outcome, id, key, groups, read } = result.value
-      ended.value = { key: `transaction.${outcome}`, isWell: outcome === 'done', words: { id, key, groups: groups.toSorted((one, other) => one - other).join(', '), count: groups.length }, read }
+      ended.value = {
+        key: `transaction.${outcome}`,
+        isWell: outcome === 'done',
+        words: { id, key, groups: groups.toSorted((one, other) => one - other).join(', '), count: groups.length },
+        read,
+      }
     }
   }
   busy.value = false
@@ -50,27 +69,61 @@ async function run(): Promise<void> {
 <template>
   <Panel :heading="t('transactions.run.title')">
     <template #tools>
-      <Segmented v-model="kind" :label="t('transactions.run.kind')" :options="(['transaction', 'saga'] as const).map((value) => ({ value, text: t(`transactions.run.kinds.${value}`) }))" />
+      <Segmented
+        v-model="kind"
+        :label="t('transactions.run.kind')"
+        :options="
+          (['transaction', 'saga'] as const).map((value) => ({ value, text: t(`transactions.run.kinds.${value}`) }))
+        "
+      />
       <Select
-        :model-value="draft.example" :label="t('transactions.run.example')" :options="NAMES.filter((each) => EXAMPLES[each].kind === kind).map((value) => ({ value, text: t(`transactions.run.examples.${value}`) }))"
+        :model-value="draft.example"
+        :label="t('transactions.run.example')"
+        :options="
+          NAMES.filter((each) => EXAMPLES[each].kind === kind).map((value) => ({
+            value,
+            text: t(`transactions.run.examples.${value}`),
+          }))
+        "
         @update:model-value="drafts[kind] = { example: $event, text: EXAMPLES[$event].text }"
       />
     </template>
     <div class="parts">
       <div class="editor">
-        <ol class="mono" aria-hidden="true"><li v-for="line of lines" :key="line" :class="{ wrong: line === wrongLine }">{{ line }}</li></ol>
-        <TextInput v-model="draft.text" mono wrap="off" :rows="Math.max(ROWS_MIN, lines + 1)" :label="t('transactions.run.text')" @keydown.enter.ctrl.prevent="run" @keydown.enter.meta.prevent="run" />
+        <ol class="mono" aria-hidden="true">
+          <li v-for="line of lines" :key="line" :class="{ wrong: line === wrongLine }">{{ line }}</li>
+        </ol>
+        <TextInput
+          v-model="draft.text"
+          mono
+          wrap="off"
+          :rows="Math.max(ROWS_MIN, lines + 1)"
+          :label="t('transactions.run.text')"
+          @keydown.enter.ctrl.prevent="run"
+          @keydown.enter.meta.prevent="run"
+        />
       </div>
       <div class="foot">
-        <Button variant="primary" :disabled="disabled" :busy="busy" aria-keyshortcuts="Control+Enter" @press="run">{{ t('transactions.run.run') }}</Button>
-        <CommandLine :words="['data', ...(kind === 'saga' ? ['saga', 'saga.json'] : ['transact', 'transaction.json']), '--cluster', name]" />
+        <Button variant="primary" :disabled="disabled" :busy="busy" aria-keyshortcuts="Control+Enter" @press="run">{{
+          t('transactions.run.run')
+        }}</Button>
+        <CommandLine
+          :words="[
+            'data',
+            ...(kind === 'saga' ? ['saga', 'saga.json'] : ['transact', 'transaction.json']),
+            '--cluster',
+            name,
+          ]"
+        />
       </div>
       <FailureNotice v-if="failure" :words="tellFailure(failure)" />
       <Notice v-else-if="ended" :severity="ended.isWell ? 'info' : 'warning'">
         {{ t(`transactions.run.outcomes.${ended.key}`, ended.words) }}
         <template v-if="ended.read.length > 0" #detail>
           {{ t('transactions.run.read') }}
-          <code v-for="{ key, value } of ended.read.slice(0, READS_SHOWN_MAX)" :key="key" class="read">{{ key }} = {{ JSON.stringify(value?.slice(0, VALUE_CHARACTERS_MAX) ?? null) }}</code>
+          <code v-for="{ key, value } of ended.read.slice(0, READS_SHOWN_MAX)" :key="key" class="read"
+            >{{ key }} = {{ JSON.stringify(value?.slice(0, VALUE_CHARACTERS_MAX) ?? null) }}</code
+          >
           <template v-if="ended.read.length > READS_SHOWN_MAX">…</template>
         </template>
       </Notice>
@@ -79,13 +132,47 @@ async function run(): Promise<void> {
 </template>
 
 <style scoped>
-.parts { display: grid; grid-template-columns: minmax(0, 1fr); gap: var(--space-2); }
-.editor { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: 6px; max-height: 320px; overflow-y: auto; }
-.editor ol, .editor :deep(textarea) { font-family: var(--font-mono); font-size: var(--text-s); line-height: 18px; }
-.editor :deep(textarea) { resize: none; }
-ol { min-width: 22px; padding-top: 9px; color: var(--text-3); text-align: right; }
-li { padding: 0 3px; border-radius: var(--radius-s); }
-.wrong { background: var(--state-lost); color: var(--surface-2); }
-.foot { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: var(--space-2); }
-.read { margin: 0 var(--space-2); }
+.parts {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  gap: var(--space-2);
+}
+.editor {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr);
+  gap: 6px;
+  max-height: 320px;
+  overflow-y: auto;
+}
+.editor ol,
+.editor :deep(textarea) {
+  font-family: var(--font-mono);
+  font-size: var(--text-s);
+  line-height: 18px;
+}
+.editor :deep(textarea) {
+  resize: none;
+}
+ol {
+  min-width: 22px;
+  padding-top: 9px;
+  color: var(--text-3);
+  text-align: right;
+}
+li {
+  padding: 0 3px;
+  border-radius: var(--radius-s);
+}
+.wrong {
+  background: var(--state-lost);
+  color: var(--surface-2);
+}
+.foot {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr);
+  gap: var(--space-2);
+}
+.read {
+  margin: 0 var(--space-2);
+}
 </style>

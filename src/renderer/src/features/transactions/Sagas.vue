@@ -7,7 +7,11 @@ import { useFormat } from '../../composables'
 import SagaDrawing from '../../composables/shards/SagaDrawing.vue'
 import { Badge, Panel } from '../../ui'
 
-const props = defineProps<{ sagas: readonly ShardSaga[]; leftOut: ShardsDerivation['sagasLeftOut']; isHeard: boolean }>()
+const props = defineProps<{
+  sagas: readonly ShardSaga[]
+  leftOut: ShardsDerivation['sagasLeftOut']
+  isHeard: boolean
+}>()
 const chosenId = defineModel<string | null>({ required: true })
 const TONES = { running: 'accent', 'turning-back': 'risk', done: 'ok', undone: 'neutral' } as const
 const { t } = useI18n()
@@ -24,13 +28,18 @@ const hasMore = computed(() => props.leftOut.unfinished + props.leftOut.finished
         <li v-for="saga of sagas" :key="saga.id">
           <button type="button" :aria-pressed="saga === chosen" @click="chosenId = saga.id">
             <code>{{ saga.id }}</code>
-            <Badge :tone="saga.waitsFor !== null && !isSagaOver(saga) ? 'lost' : TONES[saga.state]">{{ t(`transactions.saga.states.${saga.state}`) }}</Badge>
+            <Badge :tone="saga.waitsFor !== null && !isSagaOver(saga) ? 'lost' : TONES[saga.state]">{{
+              t(`transactions.saga.states.${saga.state}`)
+            }}</Badge>
             <span class="keys">{{ saga.steps.flatMap(({ keys }) => keys.slice(0, 1)).join(' → ') }}</span>
             <small v-if="saga.forMs > 0" class="tabular">{{ format.span(saga.forMs) }}</small>
           </button>
         </li>
       </ul>
-      <p class="over faint"><span>{{ t('transactions.saga.keeper', { group: chosen.group }) }}</span><span>{{ t('transactions.saga.others') }}</span></p>
+      <p class="over faint">
+        <span>{{ t('transactions.saga.keeper', { group: chosen.group }) }}</span
+        ><span>{{ t('transactions.saga.others') }}</span>
+      </p>
       <SagaDrawing :saga="chosen" />
       <p class="foot faint">{{ t('transactions.saga.hint') }}</p>
     </template>
@@ -39,13 +48,53 @@ const hasMore = computed(() => props.leftOut.unfinished + props.leftOut.finished
 </template>
 
 <style scoped>
-.list { max-height: 166px; overflow: auto; }
-button { display: flex; align-items: center; gap: var(--space-2); width: 100%; height: 33px; padding: 0 var(--space-3); border: 0; border-bottom: 1px solid var(--line); background: none; text-align: left; white-space: nowrap; }
-button:hover { background: var(--surface-hover); }
-button:focus-visible { outline-offset: -2px; }
-button[aria-pressed='true'] { background: var(--surface-selected); box-shadow: inset 3px 0 var(--accent); }
-.keys { flex: 1; min-width: 0; overflow: hidden; text-overflow: ellipsis; color: var(--text-2); }
-.over { display: flex; justify-content: space-between; gap: var(--space-3); padding: var(--space-2) var(--space-3); }
-.foot { padding: var(--space-2) var(--space-3); border-top: 1px solid var(--line); background: var(--surface-1); }
-.calm { padding: var(--space-4) var(--space-3); color: var(--text-2); }
+.list {
+  max-height: 166px;
+  overflow: auto;
+}
+button {
+  display: flex;
+  align-items: center;
+  gap: var(--space-2);
+  width: 100%;
+  height: 33px;
+  padding: 0 var(--space-3);
+  border: 0;
+  border-bottom: 1px solid var(--line);
+  background: none;
+  text-align: left;
+  white-space: nowrap;
+}
+button:hover {
+  background: var(--surface-hover);
+}
+button:focus-visible {
+  outline-offset: -2px;
+}
+button[aria-pressed='true'] {
+  background: var(--surface-selected);
+  box-shadow: inset 3px 0 var(--accent);
+}
+.keys {
+  flex: 1;
+  min-width: 0;
+  overflow: hidden;
+  text-overflow: ellipsis;
+  color: var(--text-2);
+}
+.over {
+  display: flex;
+  justify-content: space-between;
+  gap: var(--space-3);
+  padding: var(--space-2) var(--space-3);
+}
+.foot {
+  padding: var(--space-2) var(--space-3);
+  border-top: 1px solid var(--line);
+  background: var(--surface-1);
+}
+.calm {
+  padding: var(--space-4) var(--space-3);
+  color: var(--text-2);
+}
 </style>

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** Which hosts a new cluster runs on: chosen from the SSH configuration, or typed. While they are set up, how far each one is. */
+/**
+ * Which hosts a new cluster runs on: chosen from the SSH configuration, or typed. While they are set up, how far each
+ * one is.
+ */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { CircleCheck, CircleDashed, CircleX, MessageCircleQuestion, Plus, X } from 'lucide-vue-next'
@@ -8,24 +11,44 @@ import { useConsole, useHosts, useRequest } from '../../composables'
 import { Button, Field, IconButton, Spinner, TextInput } from '../../ui'
 import { crowd, membersAt, withHosts, type ChosenHost } from './hosts'
 
-const props = defineProps<{ nodes: number; tolerated: number; error: string | null; isPortWrong: boolean; /** They are being set up, or were. */ underWay: boolean; busy: boolean }>()
+const props = defineProps<{
+  nodes: number
+  tolerated: number
+  error: string | null
+  isPortWrong: boolean
+  /** They are being set up, or were. */ underWay: boolean
+  busy: boolean
+}>()
 const chosen = defineModel<readonly ChosenHost[]>({ required: true })
 const config = defineModel<string>('config', { required: true })
 const port = defineModel<string>('port', { required: true })
 const SUGGESTIONS_MAX = 12
 const TYPING_PAUSE_MS = 400
-const ICONS = { waiting: CircleDashed, asking: MessageCircleQuestion, connecting: Spinner, entering: Spinner, ready: CircleCheck, failed: CircleX } as const
+const ICONS = {
+  waiting: CircleDashed,
+  asking: MessageCircleQuestion,
+  connecting: Spinner,
+  entering: Spinner,
+  ready: CircleCheck,
+  failed: CircleX,
+} as const
 const { t } = useI18n()
 const client = useConsole()
 const hosts = useHosts()
 const typed = ref('')
-const known = useRequest((signal: AbortSignal) => client.call('hosts.list', config.value.trim() === '' ? {} : { sshConfig: config.value.trim() }, { signal }))
+const known = useRequest((signal: AbortSignal) =>
+  client.call('hosts.list', config.value.trim() === '' ? {} : { sshConfig: config.value.trim() }, { signal }),
+)
 void known.run()
 watch(config, (_now, _before, onCleanup) => {
   const timer = setTimeout(() => void known.run(), TYPING_PAUSE_MS)
   onCleanup(() => clearTimeout(timer))
 })
-const fitting = computed(() => (known.value.value ?? []).filter(({ name }) => name.includes(typed.value.trim()) && !chosen.value.some((each) => each.name === name)))
+const fitting = computed(() =>
+  (known.value.value ?? []).filter(
+    ({ name }) => name.includes(typed.value.trim()) && !chosen.value.some((each) => each.name === name),
+  ),
+)
 const crowded = computed(() => crowd(chosen.value.length, props.nodes, props.tolerated))
 
 function take(text = typed.value): void {
@@ -33,7 +56,8 @@ function take(text = typed.value): void {
   typed.value = ''
 }
 const remove = (name: string): void => void (chosen.value = chosen.value.filter((each) => each.name !== name))
-const setAddress = (name: string, address: string): void => void (chosen.value = chosen.value.map((each) => (each.name === name ? { name, address } : each)))
+const setAddress = (name: string, address: string): void =>
+  void (chosen.value = chosen.value.map((each) => (each.name === name ? { name, address } : each)))
 defineExpose({ take })
 </script>
 
@@ -42,52 +66,175 @@ defineExpose({ take })
     <template v-if="!busy">
       <!-- Enter adds the host; it does not start the cluster. -->
       <div class="entry" @keydown.enter.prevent="take()">
-        <Field :label="t('hosts.form.hosts')" :hint="t('hosts.form.hint')" :error="error"><TextInput v-model="typed" mono placeholder="db1, admin@10.0.0.5" :maxlength="1024" /></Field>
+        <Field :label="t('hosts.form.hosts')" :hint="t('hosts.form.hint')" :error="error"
+          ><TextInput v-model="typed" mono placeholder="db1, admin@10.0.0.5" :maxlength="1024"
+        /></Field>
         <Button class="add" :disabled="typed.trim() === ''" @press="take()">{{ t('hosts.form.add') }}</Button>
       </div>
       <div v-if="fitting.length" class="known" role="group" :aria-label="t('hosts.form.known')">
-        <Button v-for="{ name, address } of fitting.slice(0, SUGGESTIONS_MAX)" :key="name" size="s" :title="address" @press="take(name)"><template #icon><Plus :size="12" aria-hidden="true" /></template>{{ name }}</Button>
-        <span v-if="fitting.length > SUGGESTIONS_MAX" class="faint">{{ t('hosts.form.others', { n: fitting.length - SUGGESTIONS_MAX }, fitting.length - SUGGESTIONS_MAX) }}</span>
+        <Button
+          v-for="{ name, address } of fitting.slice(0, SUGGESTIONS_MAX)"
+          :key="name"
+          size="s"
+          :title="address"
+          @press="take(name)"
+          ><template #icon><Plus :size="12" aria-hidden="true" /></template>{{ name }}</Button
+        >
+        <span v-if="fitting.length > SUGGESTIONS_MAX" class="faint">{{
+          t('hosts.form.others', { n: fitting.length - SUGGESTIONS_MAX }, fitting.length - SUGGESTIONS_MAX)
+        }}</span>
       </div>
     </template>
     <table v-if="chosen.length">
-      <thead><tr><th scope="col">{{ t('hosts.form.columns.host') }}</th><th scope="col">{{ t('hosts.form.columns.members') }}</th><th v-if="underWay" scope="col">{{ t('hosts.form.columns.state') }}</th><th v-if="!busy" scope="col">{{ t('hosts.form.columns.address') }}</th><th v-if="!busy" /></tr></thead>
+      <thead>
+        <tr>
+          <th scope="col">{{ t('hosts.form.columns.host') }}</th>
+          <th scope="col">{{ t('hosts.form.columns.members') }}</th>
+          <th v-if="underWay" scope="col">{{ t('hosts.form.columns.state') }}</th>
+          <th v-if="!busy" scope="col">{{ t('hosts.form.columns.address') }}</th>
+          <th v-if="!busy" />
+        </tr>
+      </thead>
       <tbody>
         <tr v-for="({ name, address }, at) of chosen" :key="name">
           <th scope="row">{{ name }}</th>
           <td>{{ membersAt(at, chosen.length, nodes).join(', ') || t('hosts.form.nothing') }}</td>
-          <td v-if="underWay"><span class="state" :class="hosts.stateOf(name)"><component :is="ICONS[hosts.stateOf(name)]" :size="14" aria-hidden="true" />{{ t(`hosts.states.${hosts.stateOf(name)}`) }}</span></td>
-          <td v-if="!busy"><TextInput :model-value="address" mono :label="t('hosts.form.addressOf', { host: name })" :placeholder="t('hosts.form.sameAddress')" :maxlength="253" @update:model-value="setAddress(name, $event)" /></td>
-          <td v-if="!busy" class="remove"><IconButton size="s" :label="t('hosts.form.remove', { host: name })" @press="remove(name)"><X :size="13" /></IconButton></td>
+          <td v-if="underWay">
+            <span class="state" :class="hosts.stateOf(name)"
+              ><component :is="ICONS[hosts.stateOf(name)]" :size="14" aria-hidden="true" />{{
+                t(`hosts.states.${hosts.stateOf(name)}`)
+              }}</span
+            >
+          </td>
+          <td v-if="!busy">
+            <TextInput
+              :model-value="address"
+              mono
+              :label="t('hosts.form.addressOf', { host: name })"
+              :placeholder="t('hosts.form.sameAddress')"
+              :maxlength="253"
+              @update:model-value="setAddress(name, $event)"
+            />
+          </td>
+          <td v-if="!busy" class="remove">
+            <IconButton size="s" :label="t('hosts.form.remove', { host: name })" @press="remove(name)"
+              ><X :size="13"
+            /></IconButton>
+          </td>
         </tr>
       </tbody>
     </table>
-    <p v-if="crowded !== null" class="crowded">{{ t('hosts.form.crowded', { host: chosen[0]?.name ?? '', n: crowded, nodes }) }}</p>
-    <Field v-if="!busy" inline :label="t('hosts.form.port')" :hint="t('hosts.form.portHint')" :error="isPortWrong ? t('hosts.form.portWrong', { min: PORT_MIN, max: PORT_MAX }) : null">
-      <TextInput v-model="port" class="port" mono inputmode="numeric" :placeholder="t('hosts.form.anyPort')" :maxlength="5" />
+    <p v-if="crowded !== null" class="crowded">
+      {{ t('hosts.form.crowded', { host: chosen[0]?.name ?? '', n: crowded, nodes }) }}
+    </p>
+    <Field
+      v-if="!busy"
+      inline
+      :label="t('hosts.form.port')"
+      :hint="t('hosts.form.portHint')"
+      :error="isPortWrong ? t('hosts.form.portWrong', { min: PORT_MIN, max: PORT_MAX }) : null"
+    >
+      <TextInput
+        v-model="port"
+        class="port"
+        mono
+        inputmode="numeric"
+        :placeholder="t('hosts.form.anyPort')"
+        :maxlength="5"
+      />
     </Field>
     <details v-show="!busy">
       <summary>{{ t('hosts.form.config') }}</summary>
-      <Field class="path" :label="t('hosts.form.path')" :hint="t('hosts.form.configHint')" :error="known.failure.value?.message ?? null"><TextInput v-model="config" mono placeholder="~/.ssh/config" :maxlength="1024" /></Field>
+      <Field
+        class="path"
+        :label="t('hosts.form.path')"
+        :hint="t('hosts.form.configHint')"
+        :error="known.failure.value?.message ?? null"
+        ><TextInput v-model="config" mono placeholder="~/.ssh/config" :maxlength="1024"
+      /></Field>
     </details>
   </div>
 </template>
 
 <style scoped>
-.hosts { display: grid; gap: var(--space-3); }
-.entry { position: relative; }
-.add { position: absolute; top: 22px; right: 0; }
-.entry :deep(.control) { padding-right: 64px; }
-.known { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-1); }
-table { width: 100%; border: 1px solid var(--line); border-radius: var(--radius-m); border-spacing: 0; border-collapse: separate; }
-th, td { height: 36px; padding: 0 var(--space-3); text-align: left; }
-thead th { height: 26px; color: var(--text-3); font-size: var(--text-s); font-weight: var(--weight-medium); }
-tbody > tr > * { border-top: 1px solid var(--line); }
-.state { display: flex; align-items: center; gap: 6px; color: var(--text-2); }
-.ready > :first-child { color: var(--state-ok); } .asking { color: var(--text-1); font-weight: var(--weight-medium); } .failed { color: var(--state-lost); }
-.remove { width: 1px; padding-left: 0; padding-right: var(--space-2); }
-.crowded { color: var(--state-risk); font-size: var(--text-s); }
-summary { width: fit-content; color: var(--text-2); font-weight: var(--weight-medium); cursor: pointer; }
-.port { width: 104px; }
-.path { padding-top: var(--space-2); }
+.hosts {
+  display: grid;
+  gap: var(--space-3);
+}
+.entry {
+  position: relative;
+}
+.add {
+  position: absolute;
+  top: 22px;
+  right: 0;
+}
+.entry :deep(.control) {
+  padding-right: 64px;
+}
+.known {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-1);
+}
+table {
+  width: 100%;
+  border: 1px solid var(--line);
+  border-radius: var(--radius-m);
+  border-spacing: 0;
+  border-collapse: separate;
+}
+th,
+td {
+  height: 36px;
+  padding: 0 var(--space-3);
+  text-align: left;
+}
+thead th {
+  height: 26px;
+  color: var(--text-3);
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+}
+tbody > tr > * {
+  border-top: 1px solid var(--line);
+}
+.state {
+  display: flex;
+  align-items: center;
+  gap: 6px;
+  color: var(--text-2);
+}
+.ready > :first-child {
+  color: var(--state-ok);
+}
+.asking {
+  color: var(--text-1);
+  font-weight: var(--weight-medium);
+}
+.failed {
+  color: var(--state-lost);
+}
+.remove {
+  width: 1px;
+  padding-left: 0;
+  padding-right: var(--space-2);
+}
+.crowded {
+  color: var(--state-risk);
+  font-size: var(--text-s);
+}
+summary {
+  width: fit-content;
+  color: var(--text-2);
+  font-weight: var(--weight-medium);
+  cursor: pointer;
+}
+.port {
+  width: 104px;
+}
+.path {
+  padding-top: var(--space-2);
+}
 </style>

@@ -7,7 +7,16 @@ import { CREATE_TIMEOUT_MS } from '../../../../contract/sandbox'
 import { SHARD_NODES_MIN } from '../../../../contract/shards'
 import type { Failure } from '../../../../core/base'
 import type { ProtocolName } from '../../../../core/machine'
-import { changedOptions, countsMembers, OPTION_NAMES, OPTIONS, PROTOCOL_NAMES, PROTOCOLS, toleratedBy, witnessesMax } from '../../../../core/protocols'
+import {
+  changedOptions,
+  countsMembers,
+  OPTION_NAMES,
+  OPTIONS,
+  PROTOCOL_NAMES,
+  PROTOCOLS,
+  toleratedBy,
+  witnessesMax,
+} from '../../../../core/protocols'
 import { useClusters, useConsole, useEngines, useFailure, useToasts } from '../../composables'
 import { Button, FailureNotice, Field, Segmented, TextInput } from '../../ui'
 import HostFields from './HostFields.vue'
@@ -27,11 +36,17 @@ const clusters = useClusters()
 const protocol = ref<ProtocolName>('raft')
 const chosen = computed(() => PROTOCOLS[protocol.value])
 const size = ref(chosen.value.sizes[1])
-watch(chosen, ({ sizes }) => { if (!sizes.includes(size.value)) size.value = sizes[1] })
+watch(chosen, ({ sizes }) => {
+  if (!sizes.includes(size.value)) size.value = sizes[1]
+})
 const runWith = ref<ReturnType<typeof changedOptions>>({})
-const witnessCounts = computed(() => [0, 2, 4].filter((count) => count <= witnessesMax({ protocol: protocol.value, nodes: size.value })))
+const witnessCounts = computed(() =>
+  [0, 2, 4].filter((count) => count <= witnessesMax({ protocol: protocol.value, nodes: size.value })),
+)
 const witnesses = ref(0)
-watch(witnessCounts, (counts) => { if (!counts.includes(witnesses.value)) witnesses.value = 0 })
+watch(witnessCounts, (counts) => {
+  if (!counts.includes(witnesses.value)) witnesses.value = 0
+})
 // An R or W that the smaller cluster cannot have is a majority again.
 watch(size, (nodes) => {
   const over = OPTION_NAMES.filter((option) => countsMembers(OPTIONS[option]) && Number(runWith.value[option]) > nodes)
@@ -39,16 +54,36 @@ watch(size, (nodes) => {
 })
 const all = computed(() => size.value + witnesses.value)
 // Each group of a sharded cluster has three members, however many nodes there are.
-const tolerated = computed(() => toleratedBy({ protocol: protocol.value, nodes: sharding.value ? SHARD_NODES_MIN : size.value, witnesses: witnesses.value, options: runWith.value }))
+const tolerated = computed(() =>
+  toleratedBy({
+    protocol: protocol.value,
+    nodes: sharding.value ? SHARD_NODES_MIN : size.value,
+    witnesses: witnesses.value,
+    options: runWith.value,
+  }),
+)
 const isConsensus = computed(() => chosen.value.leaderless !== true && chosen.value.configurationGroup !== true)
-const sizeLabel = computed(() => t(sharding.value ? 'shards.create.nodes' : isConsensus.value ? 'welcome.local.nodes' : 'welcome.local.members'))
-const tolerance = computed(() => (sharding.value ? t('shards.create.tolerance') : isConsensus.value ? t(`welcome.local.${chosen.value.mayLie ? 'lies' : 'tolerance'}.${size.value}`)
-  : t(`welcome.local.${chosen.value.leaderless ? 'mayFail' : 'mayFailInTurn'}`, { n: tolerated.value }, tolerated.value)))
+const sizeLabel = computed(() =>
+  t(sharding.value ? 'shards.create.nodes' : isConsensus.value ? 'welcome.local.nodes' : 'welcome.local.members'),
+)
+const tolerance = computed(() =>
+  sharding.value
+    ? t('shards.create.tolerance')
+    : isConsensus.value
+      ? t(`welcome.local.${chosen.value.mayLie ? 'lies' : 'tolerance'}.${size.value}`)
+      : t(
+          `welcome.local.${chosen.value.leaderless ? 'mayFail' : 'mayFailInTurn'}`,
+          { n: tolerated.value },
+          tolerated.value,
+        ),
+)
 const place = ref<'here' | 'there'>(router.currentRoute.value.query['on'] === 'hosts' ? 'there' : 'here')
 const isThere = computed(() => place.value === 'there')
 const mayShard = computed(() => chosen.value.mayShard === true && size.value >= SHARD_NODES_MIN)
 const [shards, commit] = [ref(0), ref<'two-phase' | 'three-phase'>('two-phase')]
-const sharding = computed(() => (mayShard.value && shards.value > 0 ? { shards: shards.value, ...(!isThere.value && { commit: commit.value }) } : null))
+const sharding = computed(() =>
+  mayShard.value && shards.value > 0 ? { shards: shards.value, ...(!isThere.value && { commit: commit.value }) } : null,
+)
 const chosenName = ref<string | null>(null)
 /** A name that is still free, until the user gives another. */
 const freeName = computed(() => {
@@ -74,7 +109,18 @@ watch(hosts, ({ length }) => {
   // Each host gets a voter, where that many make a group.
   if (length > all.value && chosen.value.sizes.includes(length - witnesses.value)) size.value = length - witnesses.value
 })
-const whereTo = computed(() => (isThere.value ? { hosts: hosts.value.map(({ name: host, address }) => ({ name: host, ...(address.trim() !== '' && { address: address.trim() }) })), ...portIn(port.value), ...(sshConfig.value.trim() !== '' && { sshConfig: sshConfig.value.trim() }) } : {}))
+const whereTo = computed(() =>
+  isThere.value
+    ? {
+        hosts: hosts.value.map(({ name: host, address }) => ({
+          name: host,
+          ...(address.trim() !== '' && { address: address.trim() }),
+        })),
+        ...portIn(port.value),
+        ...(sshConfig.value.trim() !== '' && { sshConfig: sshConfig.value.trim() }),
+      }
+    : {},
+)
 const notice = useTemplateRef<{ $el: HTMLElement }>('notice')
 // The form grows above it when its fields come back.
 watch(notice, (shown) => shown?.$el.scrollIntoView({ block: 'center' }))
@@ -92,7 +138,19 @@ async function start(): Promise<void> {
   const from = router.currentRoute.value.path
   const options = changedOptions(protocol.value, {}, { ...runWith.value, ...(sharding.value && { prefer: [] }) })
   // Not tied to this page: it is gone as soon as the first cluster exists, which may be before the answer comes.
-  const result = await client.call('sandbox.create', { name: name.value.trim(), nodes: size.value, protocol: protocol.value, options, ...(witnesses.value > 0 && { witnesses: witnesses.value }), ...sharding.value, ...whereTo.value }, { timeoutMs: CREATE_TIMEOUT_MS })
+  const result = await client.call(
+    'sandbox.create',
+    {
+      name: name.value.trim(),
+      nodes: size.value,
+      protocol: protocol.value,
+      options,
+      ...(witnesses.value > 0 && { witnesses: witnesses.value }),
+      ...sharding.value,
+      ...whereTo.value,
+    },
+    { timeoutMs: CREATE_TIMEOUT_MS },
+  )
   busy.value = false
   const isStillHere = router.currentRoute.value.path === from
   if (!result.ok) {
@@ -100,7 +158,8 @@ async function start(): Promise<void> {
     if (!isStillHere) toasts.fail(failedTitle.value, result.error)
     return
   }
-  if (isStillHere) await router.push({ name: sharding.value ? 'shards' : 'topology', params: { clusterId: result.value.id } })
+  if (isStillHere)
+    await router.push({ name: sharding.value ? 'shards' : 'topology', params: { clusterId: result.value.id } })
   else toasts.show(t('welcome.started', { name: result.value.name }))
 }
 const failedTitle = computed(() => t(isThere.value ? 'hosts.form.failed' : 'welcome.failed'))
@@ -123,30 +182,79 @@ const startText = computed(() => {
             <h2>{{ t(isThere ? 'hosts.form.title' : 'welcome.local.title') }}</h2>
             <p class="text">{{ t(isThere ? 'hosts.form.text' : 'welcome.local.text') }}</p>
           </div>
-          <QuorumDrawing class="drawing" :voters="size" :witnesses="witnesses" :needed="size - tolerated" :route="chosen.leaderless ? null : chosen.route ?? 'star'" :label="tolerance" />
+          <QuorumDrawing
+            class="drawing"
+            :voters="size"
+            :witnesses="witnesses"
+            :needed="size - tolerated"
+            :route="chosen.leaderless ? null : (chosen.route ?? 'star')"
+            :label="tolerance"
+          />
         </div>
         <Field :label="t('hosts.form.where')">
-          <Segmented v-model="place" :label="t('hosts.form.where')" :disabled="busy" :options="[{ value: 'here', text: t('hosts.form.here') }, { value: 'there', text: t('hosts.form.there') }]" />
+          <Segmented
+            v-model="place"
+            :label="t('hosts.form.where')"
+            :disabled="busy"
+            :options="[
+              { value: 'here', text: t('hosts.form.here') },
+              { value: 'there', text: t('hosts.form.there') },
+            ]"
+          />
         </Field>
         <HostFields
-          v-if="isThere" ref="hostFields" v-model="hosts" v-model:config="sshConfig" v-model:port="port" :nodes="all" :tolerated="tolerated"
-          :error="hostsMissing ? t('hosts.form.missing') : null" :is-port-wrong="isPortWrong" :under-way="busy || failure !== null" :busy="busy"
+          v-if="isThere"
+          ref="hostFields"
+          v-model="hosts"
+          v-model:config="sshConfig"
+          v-model:port="port"
+          :nodes="all"
+          :tolerated="tolerated"
+          :error="hostsMissing ? t('hosts.form.missing') : null"
+          :is-port-wrong="isPortWrong"
+          :under-way="busy || failure !== null"
+          :busy="busy"
         />
         <Field :label="t('welcome.local.protocol')" :hint="t(`welcome.local.protocols.${protocol}`)">
-          <Segmented v-model="protocol" class="kinds" :label="t('welcome.local.protocol')" :options="PROTOCOL_NAMES.map((value) => ({ value, text: t(`simulator.protocols.${value}`) }))" />
+          <Segmented
+            v-model="protocol"
+            class="kinds"
+            :label="t('welcome.local.protocol')"
+            :options="PROTOCOL_NAMES.map((value) => ({ value, text: t(`simulator.protocols.${value}`) }))"
+          />
         </Field>
         <div class="fields">
           <Field :label="sizeLabel" :hint="tolerance">
-            <Segmented v-model="size" :label="sizeLabel" :options="chosen.sizes.map((value) => ({ value, text: String(value) }))" />
+            <Segmented
+              v-model="size"
+              :label="sizeLabel"
+              :options="chosen.sizes.map((value) => ({ value, text: String(value) }))"
+            />
           </Field>
-          <Field :label="t('welcome.local.name')" :error="nameError"><TextInput v-model="name" :maxlength="NAME_MAX" /></Field>
+          <Field :label="t('welcome.local.name')" :error="nameError"
+            ><TextInput v-model="name" :maxlength="NAME_MAX"
+          /></Field>
         </div>
-        <Field v-if="witnessCounts.length > 1" :label="t('welcome.local.witnesses')" :hint="t('welcome.local.witnessesHint')">
-          <Segmented v-model="witnesses" :label="t('welcome.local.witnesses')" :options="witnessCounts.map((value) => ({ value, text: String(value) }))" />
+        <Field
+          v-if="witnessCounts.length > 1"
+          :label="t('welcome.local.witnesses')"
+          :hint="t('welcome.local.witnessesHint')"
+        >
+          <Segmented
+            v-model="witnesses"
+            :label="t('welcome.local.witnesses')"
+            :options="witnessCounts.map((value) => ({ value, text: String(value) }))"
+          />
         </Field>
         <ShardFields v-if="mayShard" v-model="shards" v-model:commit="commit" :is-on-hosts="isThere" />
         <ProtocolOptions v-model="runWith" :protocol="protocol" :nodes="size" :is-sharded="sharding !== null" />
-        <FailureNotice v-if="failure" ref="notice" severity="critical" :words="failure && tellFailure(failure)" :title="failedTitle" />
+        <FailureNotice
+          v-if="failure"
+          ref="notice"
+          severity="critical"
+          :words="failure && tellFailure(failure)"
+          :title="failedTitle"
+        />
         <div class="foot">
           <Button variant="primary" size="l" type="submit" :busy="busy">{{ startText }}</Button>
           <span v-if="busy && isThere" class="faint">{{ t('hosts.form.startingHint') }}</span>
@@ -155,7 +263,9 @@ const startText = computed(() => {
       <section class="way">
         <h2>{{ t('welcome.attach.title') }}</h2>
         <p class="text">{{ t('welcome.attach.text', { engines: engines.map(({ name }) => name).join(', ') }) }}</p>
-        <div class="foot"><Button size="l" @press="router.push('/attach')">{{ t('welcome.attach.action') }}</Button></div>
+        <div class="foot">
+          <Button size="l" @press="router.push('/attach')">{{ t('welcome.attach.action') }}</Button>
+        </div>
       </section>
       <section class="way">
         <h2>{{ t('hosts.takeUp.title') }}</h2>
@@ -167,23 +277,103 @@ const startText = computed(() => {
 </template>
 
 <style scoped>
-.welcome { display: grid; align-content: center; gap: var(--space-6); min-height: 100%; max-width: 940px; margin: 0 auto; padding: var(--space-6) var(--space-4); }
-.head { display: grid; gap: var(--space-2); max-width: 64ch; }
-.head h1 { font-size: var(--figure-l); line-height: 1.25; letter-spacing: -0.018em; text-wrap: balance; }
-.head p { color: var(--text-2); font-size: var(--text-l); }
-.ways { display: grid; grid-template-columns: 3fr 2fr; grid-template-rows: auto 1fr; gap: var(--space-4); align-items: start; }
-.way { display: flex; flex-direction: column; gap: var(--space-3); padding: var(--space-5); border: 1px solid var(--line); border-radius: var(--radius-l); background: var(--surface-2); }
-.first { grid-row: span 2; border-color: var(--line-strong); }
-.intro { display: flex; gap: var(--space-4); align-items: center; justify-content: space-between; }
-.words { display: grid; gap: var(--space-2); }
-.drawing { margin: -6px 0; }
-h2 { font-size: var(--text-l); }
-.text { color: var(--text-2); }
-.way .kinds { display: flex; flex-wrap: wrap; }
-.kinds > :deep(*) { flex: 1 0 24%; }
+.welcome {
+  display: grid;
+  align-content: center;
+  gap: var(--space-6);
+  min-height: 100%;
+  max-width: 940px;
+  margin: 0 auto;
+  padding: var(--space-6) var(--space-4);
+}
+.head {
+  display: grid;
+  gap: var(--space-2);
+  max-width: 64ch;
+}
+.head h1 {
+  font-size: var(--figure-l);
+  line-height: 1.25;
+  letter-spacing: -0.018em;
+  text-wrap: balance;
+}
+.head p {
+  color: var(--text-2);
+  font-size: var(--text-l);
+}
+.ways {
+  display: grid;
+  grid-template-columns: 3fr 2fr;
+  grid-template-rows: auto 1fr;
+  gap: var(--space-4);
+  align-items: start;
+}
+.way {
+  display: flex;
+  flex-direction: column;
+  gap: var(--space-3);
+  padding: var(--space-5);
+  border: 1px solid var(--line);
+  border-radius: var(--radius-l);
+  background: var(--surface-2);
+}
+.first {
+  grid-row: span 2;
+  border-color: var(--line-strong);
+}
+.intro {
+  display: flex;
+  gap: var(--space-4);
+  align-items: center;
+  justify-content: space-between;
+}
+.words {
+  display: grid;
+  gap: var(--space-2);
+}
+.drawing {
+  margin: -6px 0;
+}
+h2 {
+  font-size: var(--text-l);
+}
+.text {
+  color: var(--text-2);
+}
+.way .kinds {
+  display: flex;
+  flex-wrap: wrap;
+}
+.kinds > :deep(*) {
+  flex: 1 0 24%;
+}
 /* The consensus protocols have the first row. */
-.kinds > :deep(:nth-of-type(-n + 3)) { flex-basis: 30%; }
-.fields { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: var(--space-4); align-items: start; }
-.foot { display: flex; flex-wrap: wrap; align-items: center; gap: var(--space-3); margin-top: auto; padding-top: var(--space-1); }
-@media (max-width: 760px) { .ways { grid-template-columns: minmax(0, 1fr); } .welcome { align-content: start; } .fields { grid-template-columns: minmax(0, 1fr); } }
+.kinds > :deep(:nth-of-type(-n + 3)) {
+  flex-basis: 30%;
+}
+.fields {
+  display: grid;
+  grid-template-columns: auto minmax(0, 1fr);
+  gap: var(--space-4);
+  align-items: start;
+}
+.foot {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-3);
+  margin-top: auto;
+  padding-top: var(--space-1);
+}
+@media (max-width: 760px) {
+  .ways {
+    grid-template-columns: minmax(0, 1fr);
+  }
+  .welcome {
+    align-content: start;
+  }
+  .fields {
+    grid-template-columns: minmax(0, 1fr);
+  }
+}
 </style>

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** What the nodes of a new cluster run with: closed, for the defaults are right for a first look. Open without a leader: there they decide what the cluster promises. */
+/**
+ * What the nodes of a new cluster run with: closed, for the defaults are right for a first look. Open without a leader:
+ * there they decide what the cluster promises.
+ */
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ProtocolName } from '../../../../core/machine'
@@ -21,6 +24,13 @@ const { t } = useI18n({ useScope: 'global' })
 </template>
 
 <style scoped>
-summary { width: fit-content; color: var(--text-2); font-weight: var(--weight-medium); cursor: pointer; }
-.parts { padding-top: var(--space-3); }
+summary {
+  width: fit-content;
+  color: var(--text-2);
+  font-weight: var(--weight-medium);
+  cursor: pointer;
+}
+.parts {
+  padding-top: var(--space-3);
+}
 </style>

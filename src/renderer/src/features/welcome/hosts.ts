@@ -9,11 +9,16 @@ export interface ChosenHost {
 
 /** Reads `db1, db2=10.0.0.6`, and leaves out hosts that are chosen already. */
 export function withHosts(chosen: readonly ChosenHost[], typed: string): readonly ChosenHost[] {
-  const added = typed.split(/[\s,，]+/).filter(Boolean).map((each) => {
-    const [name = '', address = ''] = each.split('=')
-    return { name, address }
-  })
-  return [...new Map([...added, ...chosen].map((host) => [host.name, host])).values()].sort((one, other) => placeOf(chosen, one) - placeOf(chosen, other))
+  const added = typed
+    .split(/[\s,，]+/)
+    .filter(Boolean)
+    .map((each) => {
+      const [name = '', address = ''] = each.split('=')
+      return { name, address }
+    })
+  return [...new Map([...added, ...chosen].map((host) => [host.name, host])).values()].sort(
+    (one, other) => placeOf(chosen, one) - placeOf(chosen, other),
+  )
 }
 
 const placeOf = (chosen: readonly ChosenHost[], { name }: ChosenHost): number => {
@@ -23,7 +28,9 @@ const placeOf = (chosen: readonly ChosenHost[], { name }: ChosenHost): number =>
 
 /** The members are dealt out to the hosts in turn: those that the host at this place gets. */
 export const membersAt = (at: number, hosts: number, nodes: number): readonly string[] =>
-  Array.from({ length: nodes }, (_, i) => i).filter((i) => i % hosts === at).map((i) => `n${i + 1}`)
+  Array.from({ length: nodes }, (_, i) => i)
+    .filter((i) => i % hosts === at)
+    .map((i) => `n${i + 1}`)
 
 /** How many voters the first host runs, if losing it alone stops writes; else null. */
 export function crowd(hosts: number, nodes: number, tolerated: number): number | null {

@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** A large cluster on a canvas: glyphs by shape, links bundled between domains until one zooms in, broken links always shown. */
+/**
+ * A large cluster on a canvas: glyphs by shape, links bundled between domains until one zooms in, broken links always
+ * shown.
+ */
 import { computed, onBeforeUnmount, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { bundleLinks } from './bundles'
 import { layoutOf, nextInDirection, nodeAt, type Layout } from './layout'
@@ -10,7 +13,13 @@ import { useRoom } from './room'
 import { useArrows } from './arrows'
 
 const props = withDefaults(
-  defineProps<{ label: string; nodes: readonly DrawingNode[]; links: readonly Wire[]; selectedNode?: string | null; found?: ReadonlySet<string> | null }>(),
+  defineProps<{
+    label: string
+    nodes: readonly DrawingNode[]
+    links: readonly Wire[]
+    selectedNode?: string | null
+    found?: ReadonlySet<string> | null
+  }>(),
   { selectedNode: null, found: null },
 )
 const emit = defineEmits<{ select: [nodeId: string]; clear: []; menu: [nodeId: string]; backgroundMenu: [] }>()
@@ -22,11 +31,25 @@ const view = usePanZoom()
 const cursor = ref<string | null>(null)
 const hovered = ref<string | null>(null)
 
-const layoutKey = computed(() => props.nodes.map((node) => `${node.id}\t${node.domain ?? ''}`).join('\n') + room.value.width + 'x' + room.value.height)
+const layoutKey = computed(
+  () =>
+    props.nodes.map((node) => `${node.id}\t${node.domain ?? ''}`).join('\n') +
+    room.value.width +
+    'x' +
+    room.value.height,
+)
 let held: { readonly key: string; readonly layout: Layout } | undefined
 const layout = computed(() => {
   const key = layoutKey.value
-  if (held?.key !== key) held = { key, layout: layoutOf(props.nodes.map((node) => ({ id: node.id, domain: node.domain })), room.value, CELL) }
+  if (held?.key !== key)
+    held = {
+      key,
+      layout: layoutOf(
+        props.nodes.map((node) => ({ id: node.id, domain: node.domain })),
+        room.value,
+        CELL,
+      ),
+    }
   return held.layout
 })
 const byId = computed(() => new Map(props.nodes.map((node) => [node.id, node])))
@@ -47,17 +70,47 @@ function draw(): void {
   const { width, height } = room.value
   if (canvas.value.width !== width * pixelRatio) canvas.value.width = width * pixelRatio
   if (canvas.value.height !== height * pixelRatio) canvas.value.height = height * pixelRatio
-  paint(context, {
-    layout: layout.value, nodes: props.nodes, links: props.links, bundled: bundled.value, found: props.found, selected: props.selectedNode, cursor: hovered.value ?? cursor.value,
-    scale: view.scale.value, offset: view.offset.value, width, height, pixelRatio,
-  }, palette)
+  paint(
+    context,
+    {
+      layout: layout.value,
+      nodes: props.nodes,
+      links: props.links,
+      bundled: bundled.value,
+      found: props.found,
+      selected: props.selectedNode,
+      cursor: hovered.value ?? cursor.value,
+      scale: view.scale.value,
+      offset: view.offset.value,
+      width,
+      height,
+      pixelRatio,
+    },
+    palette,
+  )
 }
 function reset(): void {
   view.fit(layout.value.width, layout.value.height, room.value)
 }
 watch(layout, reset, { immediate: true })
-watch([() => props.nodes, () => props.links, () => props.found, () => props.selectedNode, view.scale, view.offset, room, cursor, hovered], repaint)
-watch(() => props.selectedNode, (id) => (cursor.value = id ?? cursor.value))
+watch(
+  [
+    () => props.nodes,
+    () => props.links,
+    () => props.found,
+    () => props.selectedNode,
+    view.scale,
+    view.offset,
+    room,
+    cursor,
+    hovered,
+  ],
+  repaint,
+)
+watch(
+  () => props.selectedNode,
+  (id) => (cursor.value = id ?? cursor.value),
+)
 // The member that the keys stand on never leaves the picture.
 watch(cursor, (id) => {
   hovered.value = null
@@ -65,12 +118,18 @@ watch(cursor, (id) => {
   if (!point) return
   const edge = CELL * Math.max(1, view.scale.value)
   const inward = (place: number, length: number): number => Math.min(length - edge, Math.max(edge, place)) - place
-  view.panBy(inward(point.x * view.scale.value + view.offset.value.x, room.value.width), inward(point.y * view.scale.value + view.offset.value.y, room.value.height))
+  view.panBy(
+    inward(point.x * view.scale.value + view.offset.value.x, room.value.width),
+    inward(point.y * view.scale.value + view.offset.value.y, room.value.height),
+  )
 })
 
 let themes: MutationObserver | undefined
 onMounted(() => {
-  themes = new MutationObserver(() => { palette = undefined; repaint() })
+  themes = new MutationObserver(() => {
+    palette = undefined
+    repaint()
+  })
   themes.observe(document.documentElement, { attributes: true, attributeFilter: ['data-theme', 'class'] })
   repaint()
 })
@@ -117,17 +176,42 @@ defineExpose({ zoomBy, fit: reset })
 <template>
   <div ref="root" class="room">
     <canvas
-      ref="canvas" class="canvas" role="application" tabindex="0" :aria-label="label" :class="{ dragging: view.dragging.value, over: hovered !== null }"
-      @wheel="view.onWheel" @pointerdown="view.onPointerDown" @pointermove="hovered = under($event)" @pointerleave="hovered = null"
-      @click="onClick" @contextmenu="onMenu" @keydown="onKeyDown"
+      ref="canvas"
+      class="canvas"
+      role="application"
+      tabindex="0"
+      :aria-label="label"
+      :class="{ dragging: view.dragging.value, over: hovered !== null }"
+      @wheel="view.onWheel"
+      @pointerdown="view.onPointerDown"
+      @pointermove="hovered = under($event)"
+      @pointerleave="hovered = null"
+      @click="onClick"
+      @contextmenu="onMenu"
+      @keydown="onKeyDown"
     />
     <p class="visually-hidden" aria-live="polite">{{ told }}</p>
   </div>
 </template>
 
 <style scoped>
-.room { position: relative; width: 100%; height: 100%; overflow: hidden; }
-.canvas { position: absolute; inset: 0; width: 100%; height: 100%; touch-action: none; }
-.dragging { cursor: grabbing; }
-.over { cursor: pointer; }
+.room {
+  position: relative;
+  width: 100%;
+  height: 100%;
+  overflow: hidden;
+}
+.canvas {
+  position: absolute;
+  inset: 0;
+  width: 100%;
+  height: 100%;
+  touch-action: none;
+}
+.dragging {
+  cursor: grabbing;
+}
+.over {
+  cursor: pointer;
+}
 </style>

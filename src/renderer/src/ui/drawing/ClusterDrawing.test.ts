@@ -5,16 +5,37 @@ import ClusterDrawing from './ClusterDrawing.vue'
 import type { DrawingLink, DrawingNode, Glyph } from './glyphs'
 import { placeTexts } from './labels'
 
-const node = (id: string, glyph: Glyph): DrawingNode => ({ id, name: id, glyph, roleText: glyph, epoch: 3n, epochText: 'T3', stale: false, description: `${id}, ${glyph}` })
-const link = (from: string, to: string, state: DrawingLink['state']): DrawingLink => ({ from, to, state, weight: 2, rttText: '1 ms', rateText: null, faulted: false, description: `${from} to ${to}, ${state}` })
-const members = (leader: string): DrawingNode[] => ['n1', 'n2', 'n3'].map((id) => node(id, id === leader ? 'leader' : 'follower'))
+const node = (id: string, glyph: Glyph): DrawingNode => ({
+  id,
+  name: id,
+  glyph,
+  roleText: glyph,
+  epoch: 3n,
+  epochText: 'T3',
+  stale: false,
+  description: `${id}, ${glyph}`,
+})
+const link = (from: string, to: string, state: DrawingLink['state']): DrawingLink => ({
+  from,
+  to,
+  state,
+  weight: 2,
+  rttText: '1 ms',
+  rateText: null,
+  faulted: false,
+  description: `${from} to ${to}, ${state}`,
+})
+const members = (leader: string): DrawingNode[] =>
+  ['n1', 'n2', 'n3'].map((id) => node(id, id === leader ? 'leader' : 'follower'))
 const links = [link('n1', 'n2', 'down'), link('n2', 'n1', 'up')]
-const draw = () => mount(ClusterDrawing, { props: { label: 'drawing', nodes: members('n1'), links }, attachTo: document.body })
+const draw = () =>
+  mount(ClusterDrawing, { props: { label: 'drawing', nodes: members('n1'), links }, attachTo: document.body })
 
 describe('the drawing', () => {
   it('moves nobody when another one leads', async () => {
     const drawing = draw()
-    const places = (): (string | undefined)[] => drawing.findAll('[data-node]').map((one) => one.attributes('transform'))
+    const places = (): (string | undefined)[] =>
+      drawing.findAll('[data-node]').map((one) => one.attributes('transform'))
     const before = places()
     await drawing.setProps({ nodes: members('n3') })
     expect(places()).toEqual(before)
@@ -30,7 +51,10 @@ describe('the drawing', () => {
   it('writes round trips on the links of the leader, or of the member in focus, and marks no link to a dead member', async () => {
     const drawing = draw()
     const written = () => drawing.findAll('[data-label]').map((one) => one.attributes('data-label'))
-    await drawing.setProps({ showRtt: true, links: [link('n1', 'n2', 'up'), link('n2', 'n3', 'up'), link('n1', 'n3', 'down')] })
+    await drawing.setProps({
+      showRtt: true,
+      links: [link('n1', 'n2', 'up'), link('n2', 'n3', 'up'), link('n1', 'n3', 'down')],
+    })
     expect(written()).toEqual(['n1>n2'])
     await drawing.find('[data-node="n2"]').trigger('focus')
     expect(written()).toEqual(['n2>n3'])
@@ -39,7 +63,14 @@ describe('the drawing', () => {
   })
   it('leaves out a text that would cover another', () => {
     const text = { from: { x: 0, y: 0 }, to: { x: 600, y: 0 }, lines: ['0.14 ms'], shares: [1, 0.5] }
-    expect(placeTexts(['a', 'b', 'c'].map((key) => ({ ...text, key })), [], 24, { x: 300, y: 200 }).map(({ key }) => key)).toEqual(['a', 'b'])
+    expect(
+      placeTexts(
+        ['a', 'b', 'c'].map((key) => ({ ...text, key })),
+        [],
+        24,
+        { x: 300, y: 200 },
+      ).map(({ key }) => key),
+    ).toEqual(['a', 'b'])
   })
   it('is walked with the arrow keys and opened with Enter', async () => {
     const drawing = draw()

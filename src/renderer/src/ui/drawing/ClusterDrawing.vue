@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** A small cluster as SVG: members, directed half-links, failure domains. Pan by dragging, zoom by wheel, arrows walk the members. */
+/**
+ * A small cluster as SVG: members, directed half-links, failure domains. Pan by dragging, zoom by wheel, arrows walk
+ * the members.
+ */
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { epochColour } from '../epoch'
 import GlyphShape from './GlyphShape.vue'
@@ -28,7 +31,16 @@ const props = withDefaults(
     /** Dragging draws a line through the picture instead of moving it. */
     drawsLine?: boolean
   }>(),
-  { selectedNode: null, selectedLink: null, showRtt: false, showRates: false, pulse: null, follows: () => [], messages: () => [], drawsLine: false },
+  {
+    selectedNode: null,
+    selectedLink: null,
+    showRtt: false,
+    showRates: false,
+    pulse: null,
+    follows: () => [],
+    messages: () => [],
+    drawsLine: false,
+  },
 )
 const emit = defineEmits<{
   select: [nodeId: string]
@@ -43,13 +55,20 @@ const emit = defineEmits<{
 const RADIUS = 24
 /** A region also holds the words below its members. */
 const REGION_DOWN_PX = 10
-/** Drawn smaller than this, texts on links cannot be read and only write over each other; zooming in brings them back. */
+/**
+ * Drawn smaller than this, texts on links cannot be read and only write over each other; zooming in brings them back.
+ */
 const TEXT_SCALE_MIN = 0.85
 const root = useTemplateRef<SVGSVGElement>('root')
 const room = useRoom(root)
 const view = usePanZoom()
-/** Only who the members are, where they belong, the order of a chain and the room decide the layout: a new leader moves nobody. */
-const layoutKey = computed(() => JSON.stringify([props.nodes.map((node) => [node.id, node.domain]), chainOf(props.nodes), room.value]))
+/**
+ * Only who the members are, where they belong, the order of a chain and the room decide the layout: a new leader moves
+ * nobody.
+ */
+const layoutKey = computed(() =>
+  JSON.stringify([props.nodes.map((node) => [node.id, node.domain]), chainOf(props.nodes), room.value]),
+)
 let held: { readonly key: string; readonly layout: Layout } | undefined
 const layout = computed(() => {
   const key = layoutKey.value
@@ -58,17 +77,32 @@ const layout = computed(() => {
 })
 watch(layout, () => reset(), { immediate: true })
 
-const placed = computed(() => props.nodes.flatMap((node) => { const point = layout.value.points.get(node.id); return point ? [{ node, point }] : [] }))
-const followLines = computed(() => props.follows.flatMap(({ from, to }) => {
-  const [a, b] = [layout.value.points.get(from), layout.value.points.get(to)]
-  if (!a || !b) return []
-  const trim = (start: Point, end: Point): Point => { const length = Math.max(1, Math.hypot(end.x - start.x, end.y - start.y)); return { x: start.x + ((end.x - start.x) * (RADIUS + 10)) / length, y: start.y + ((end.y - start.y) * (RADIUS + 10)) / length } }
-  return [{ key: `${from}>${to}`, start: trim(a, b), end: trim(b, a) }]
-}))
+const placed = computed(() =>
+  props.nodes.flatMap((node) => {
+    const point = layout.value.points.get(node.id)
+    return point ? [{ node, point }] : []
+  }),
+)
+const followLines = computed(() =>
+  props.follows.flatMap(({ from, to }) => {
+    const [a, b] = [layout.value.points.get(from), layout.value.points.get(to)]
+    if (!a || !b) return []
+    const trim = (start: Point, end: Point): Point => {
+      const length = Math.max(1, Math.hypot(end.x - start.x, end.y - start.y))
+      return {
+        x: start.x + ((end.x - start.x) * (RADIUS + 10)) / length,
+        y: start.y + ((end.y - start.y) * (RADIUS + 10)) / length,
+      }
+    }
+    return [{ key: `${from}>${to}`, start: trim(a, b), end: trim(b, a) }]
+  }),
+)
 const lookedAt = ref<string | null>(null)
 const isLost = (domain: string): boolean => props.nodes.every((node) => node.domain !== domain || node.glyph === 'down')
 const readable = computed(() => view.scale.value >= TEXT_SCALE_MIN)
-const focusable = computed(() => (props.selectedNode !== null && layout.value.points.has(props.selectedNode) ? props.selectedNode : props.nodes[0]?.id))
+const focusable = computed(() =>
+  props.selectedNode !== null && layout.value.points.has(props.selectedNode) ? props.selectedNode : props.nodes[0]?.id,
+)
 const pulseAt = computed(() => (props.pulse ? layout.value.points.get(props.pulse.nodeId) : undefined))
 
 async function focusNode(id: string): Promise<void> {
@@ -111,43 +145,108 @@ function onPointerUp(): void {
 function onBackground(): void {
   if (!view.dragging.value && !props.drawsLine) emit('clear')
 }
-defineExpose({ zoomBy: (factor: number) => view.zoomBy(factor, { x: room.value.width / 2, y: room.value.height / 2 }), fit: reset, focusNode })
+defineExpose({
+  zoomBy: (factor: number) => view.zoomBy(factor, { x: room.value.width / 2, y: room.value.height / 2 }),
+  fit: reset,
+  focusNode,
+})
 </script>
 
 <template>
   <svg
-    ref="root" class="drawing" role="group" :aria-label="label" :class="{ cutting: drawsLine, dragging: view.dragging.value }"
-    @wheel="view.onWheel" @pointerdown="onPointerDown" @pointermove="onPointerMove" @pointerup="onPointerUp" @click="onBackground" @contextmenu.capture="emit('backgroundMenu')"
+    ref="root"
+    class="drawing"
+    role="group"
+    :aria-label="label"
+    :class="{ cutting: drawsLine, dragging: view.dragging.value }"
+    @wheel="view.onWheel"
+    @pointerdown="onPointerDown"
+    @pointermove="onPointerMove"
+    @pointerup="onPointerUp"
+    @click="onBackground"
+    @contextmenu.capture="emit('backgroundMenu')"
   >
     <g :transform="view.transform.value">
-      <g v-for="region of layout.regions" :key="region.nodeIds.join()" class="region" :class="{ lost: isLost(region.domain) }">
+      <g
+        v-for="region of layout.regions"
+        :key="region.nodeIds.join()"
+        class="region"
+        :class="{ lost: isLost(region.domain) }"
+      >
         <!-- Twice around: a polygon of one corner is not drawn. -->
-        <polygon :points="region.outline.concat(region.outline).map((point) => `${point.x},${point.y + REGION_DOWN_PX}`).join(' ')" />
-        <text :x="region.label.x" :y="region.label.y + REGION_DOWN_PX" text-anchor="middle" dominant-baseline="middle">{{ region.domain }}</text>
+        <polygon
+          :points="
+            region.outline
+              .concat(region.outline)
+              .map((point) => `${point.x},${point.y + REGION_DOWN_PX}`)
+              .join(' ')
+          "
+        />
+        <text :x="region.label.x" :y="region.label.y + REGION_DOWN_PX" text-anchor="middle" dominant-baseline="middle">
+          {{ region.domain }}
+        </text>
       </g>
-      <line v-for="one of followLines" :key="one.key" class="follows" :x1="one.start.x" :y1="one.start.y" :x2="one.end.x" :y2="one.end.y" />
+      <line
+        v-for="one of followLines"
+        :key="one.key"
+        class="follows"
+        :x1="one.start.x"
+        :y1="one.start.y"
+        :x2="one.end.x"
+        :y2="one.end.y"
+      />
       <DrawingLinks
-        :links="links" :nodes="nodes" :looked-at="lookedAt ?? selectedNode" :points="layout.points" :centre="{ x: layout.width / 2, y: layout.height / 2 }" :node-radius="RADIUS" :show-rtt="showRtt && readable" :show-rates="showRates && readable" :selected="selectedLink"
-        @select="(from, to) => emit('selectLink', from, to)" @menu="(from, to) => emit('linkMenu', from, to)"
+        :links="links"
+        :nodes="nodes"
+        :looked-at="lookedAt ?? selectedNode"
+        :points="layout.points"
+        :centre="{ x: layout.width / 2, y: layout.height / 2 }"
+        :node-radius="RADIUS"
+        :show-rtt="showRtt && readable"
+        :show-rates="showRates && readable"
+        :selected="selectedLink"
+        @select="(from, to) => emit('selectLink', from, to)"
+        @menu="(from, to) => emit('linkMenu', from, to)"
       />
       <DrawingMessages :messages="messages" :points="layout.points" :node-radius="RADIUS" />
       <circle v-if="pulse && pulseAt" :key="pulse.nonce" class="pulse" :cx="pulseAt.x" :cy="pulseAt.y" :r="RADIUS" />
       <g
-        v-for="{ node, point } of placed" :key="node.id" class="node" :data-node="node.id" :transform="`translate(${point.x} ${point.y})`"
-        role="button" :tabindex="node.id === focusable ? 0 : -1" :aria-label="node.description" :aria-pressed="node.id === selectedNode"
-        @click.stop="view.dragging.value || emit('select', node.id)" @keydown="onKey($event, node.id)"
-        @contextmenu="emit('menu', node.id)" @pointerenter="lookedAt = node.id" @pointerleave="lookedAt = null" @focus="lookedAt = node.id" @blur="lookedAt = null"
+        v-for="{ node, point } of placed"
+        :key="node.id"
+        class="node"
+        :data-node="node.id"
+        :transform="`translate(${point.x} ${point.y})`"
+        role="button"
+        :tabindex="node.id === focusable ? 0 : -1"
+        :aria-label="node.description"
+        :aria-pressed="node.id === selectedNode"
+        @click.stop="view.dragging.value || emit('select', node.id)"
+        @keydown="onKey($event, node.id)"
+        @contextmenu="emit('menu', node.id)"
+        @pointerenter="lookedAt = node.id"
+        @pointerleave="lookedAt = null"
+        @focus="lookedAt = node.id"
+        @blur="lookedAt = null"
       >
         <g aria-hidden="true">
-        <circle class="halo" :r="RADIUS + 9" />
-        <GlyphShape :glyph="node.glyph" :radius="RADIUS" :stale="node.stale" :selected="node.id === selectedNode" />
-        <!-- The spaces part the words for whoever compares what is seen with what is read out. -->
-        <text class="name" text-anchor="middle" :y="RADIUS + 20">{{ node.name }}</text>{{ ' ' }}
-        <text class="role" :class="{ down: node.glyph === 'down' }" text-anchor="middle" :y="RADIUS + 35">{{ node.roleText }}</text>{{ ' ' }}
-        <g v-if="node.epochText" class="epoch" :transform="`translate(${RADIUS * 0.72} ${-RADIUS - 3})`" :style="{ '--hue': node.epoch === null ? 'var(--text-3)' : epochColour(node.epoch) }">
-          <rect x="-4" y="-9" :width="node.epochText.length * 7.2 + 10" height="18" rx="4" />
-          <text x="1" y="4">{{ node.epochText }}</text>
-        </g>
+          <circle class="halo" :r="RADIUS + 9" />
+          <GlyphShape :glyph="node.glyph" :radius="RADIUS" :stale="node.stale" :selected="node.id === selectedNode" />
+          <!-- The spaces part the words for whoever compares what is seen with what is read out. -->
+          <text class="name" text-anchor="middle" :y="RADIUS + 20">{{ node.name }}</text>
+          {{ ' ' }}
+          <text class="role" :class="{ down: node.glyph === 'down' }" text-anchor="middle" :y="RADIUS + 35">
+            {{ node.roleText }}
+          </text>
+          {{ ' ' }}
+          <g
+            v-if="node.epochText"
+            class="epoch"
+            :transform="`translate(${RADIUS * 0.72} ${-RADIUS - 3})`"
+            :style="{ '--hue': node.epoch === null ? 'var(--text-3)' : epochColour(node.epoch) }"
+          >
+            <rect x="-4" y="-9" :width="node.epochText.length * 7.2 + 10" height="18" rx="4" />
+            <text x="1" y="4">{{ node.epochText }}</text>
+          </g>
         </g>
       </g>
       <line v-if="line" class="cut" :x1="line[0].x" :y1="line[0].y" :x2="line[1].x" :y2="line[1].y" />
@@ -156,24 +255,114 @@ defineExpose({ zoomBy: (factor: number) => view.zoomBy(factor, { x: room.value.w
 </template>
 
 <style scoped>
-.drawing { width: 100%; height: 100%; touch-action: none; user-select: none; }
-.dragging { cursor: grabbing; }
-.cutting { cursor: crosshair; }
-.region polygon { fill: var(--surface-0); stroke: var(--surface-0); stroke-width: 120; stroke-linejoin: round; stroke-linecap: round; opacity: 0.75; }
-.region text { font-size: 12px; font-weight: var(--weight-medium); fill: var(--text-3); }
-.region.lost polygon { fill: var(--state-lost-soft); stroke: var(--state-lost-soft); }
-.region.lost text, .role.down { fill: var(--state-lost); }
-.node { cursor: pointer; outline: none; }
-.halo { fill: transparent; stroke: none; }
-.node:hover .halo { fill: color-mix(in srgb, var(--text-3) 12%, transparent); }
-.node:focus-visible .halo { stroke: var(--focus); stroke-width: 2.5; }
-.name { font-size: 13px; font-weight: var(--weight-strong); fill: var(--text-1); paint-order: stroke; stroke: var(--surface-1); stroke-width: 4px; stroke-linejoin: round; }
-.role { font-size: 12px; fill: var(--text-2); paint-order: stroke; stroke: var(--surface-1); stroke-width: 4px; stroke-linejoin: round; }
-.epoch rect { fill: var(--surface-2); stroke: var(--hue); stroke-width: 1.5; }
-.epoch text { font-size: 11.5px; font-weight: var(--weight-strong); fill: var(--hue); font-variant-numeric: tabular-nums; }
-.follows { stroke: var(--line-control); stroke-width: 1.5; stroke-dasharray: 1 6; stroke-linecap: round; }
-.cut { stroke: var(--state-lost); stroke-width: 3; stroke-dasharray: 10 5; }
-.pulse { fill: none; stroke: var(--accent); stroke-width: 3; animation: pulse 900ms ease-out 1 forwards; transform-box: fill-box; transform-origin: center; }
-@keyframes pulse { from { transform: scale(1); opacity: 0.9; } to { transform: scale(2.4); opacity: 0; } }
-@media (prefers-reduced-motion: reduce) { .pulse { display: none; } }
+.drawing {
+  width: 100%;
+  height: 100%;
+  touch-action: none;
+  user-select: none;
+}
+.dragging {
+  cursor: grabbing;
+}
+.cutting {
+  cursor: crosshair;
+}
+.region polygon {
+  fill: var(--surface-0);
+  stroke: var(--surface-0);
+  stroke-width: 120;
+  stroke-linejoin: round;
+  stroke-linecap: round;
+  opacity: 0.75;
+}
+.region text {
+  font-size: 12px;
+  font-weight: var(--weight-medium);
+  fill: var(--text-3);
+}
+.region.lost polygon {
+  fill: var(--state-lost-soft);
+  stroke: var(--state-lost-soft);
+}
+.region.lost text,
+.role.down {
+  fill: var(--state-lost);
+}
+.node {
+  cursor: pointer;
+  outline: none;
+}
+.halo {
+  fill: transparent;
+  stroke: none;
+}
+.node:hover .halo {
+  fill: color-mix(in srgb, var(--text-3) 12%, transparent);
+}
+.node:focus-visible .halo {
+  stroke: var(--focus);
+  stroke-width: 2.5;
+}
+.name {
+  font-size: 13px;
+  font-weight: var(--weight-strong);
+  fill: var(--text-1);
+  paint-order: stroke;
+  stroke: var(--surface-1);
+  stroke-width: 4px;
+  stroke-linejoin: round;
+}
+.role {
+  font-size: 12px;
+  fill: var(--text-2);
+  paint-order: stroke;
+  stroke: var(--surface-1);
+  stroke-width: 4px;
+  stroke-linejoin: round;
+}
+.epoch rect {
+  fill: var(--surface-2);
+  stroke: var(--hue);
+  stroke-width: 1.5;
+}
+.epoch text {
+  font-size: 11.5px;
+  font-weight: var(--weight-strong);
+  fill: var(--hue);
+  font-variant-numeric: tabular-nums;
+}
+.follows {
+  stroke: var(--line-control);
+  stroke-width: 1.5;
+  stroke-dasharray: 1 6;
+  stroke-linecap: round;
+}
+.cut {
+  stroke: var(--state-lost);
+  stroke-width: 3;
+  stroke-dasharray: 10 5;
+}
+.pulse {
+  fill: none;
+  stroke: var(--accent);
+  stroke-width: 3;
+  animation: pulse 900ms ease-out 1 forwards;
+  transform-box: fill-box;
+  transform-origin: center;
+}
+@keyframes pulse {
+  from {
+    transform: scale(1);
+    opacity: 0.9;
+  }
+  to {
+    transform: scale(2.4);
+    opacity: 0;
+  }
+}
+@media (prefers-reduced-motion: reduce) {
+  .pulse {
+    display: none;
+  }
+}
 </style>

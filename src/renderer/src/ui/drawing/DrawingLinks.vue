@@ -1,5 +1,7 @@
 <script setup lang="ts">
-/** Links as directed halves: the half next to a member is what that member can send, so a one-way fault is a half-line. */
+/**
+ * Links as directed halves: the half next to a member is what that member can send, so a one-way fault is a half-line.
+ */
 import { computed, ref } from 'vue'
 import { halfLine, type Point } from './layout'
 import { MESSAGE_SHAPE, type DrawingLink, type DrawingNode, type Glyph } from './glyphs'
@@ -24,7 +26,8 @@ const FOLLOWERS_WEIGHT_PX = 1.2
 /** A round trip belongs to the whole link; messages belong to the half of their sender. */
 const SHARES = { link: [1, 0.75, 1.25, 0.5, 1.5], half: [0.6, 0.8, 0.4, 1] } as const
 const hovered = ref<string | null>(null)
-const idsOf = (...glyphs: Glyph[]): ReadonlySet<string> => new Set(props.nodes.filter(({ glyph }) => glyphs.includes(glyph)).map(({ id }) => id))
+const idsOf = (...glyphs: Glyph[]): ReadonlySet<string> =>
+  new Set(props.nodes.filter(({ glyph }) => glyphs.includes(glyph)).map(({ id }) => id))
 
 const halves = computed(() => {
   const [leaders, gone] = [idsOf('leader', 'primary'), idsOf('down', 'stopped', 'paused')]
@@ -32,40 +35,75 @@ const halves = computed(() => {
   const feeds = (from: string, to: string): boolean => (senders.size > 0 ? senders.get(to) === from : leaders.has(from))
   // Without a leader, each round trip is told once.
   const isEven = senders.size === 0 && idsOf('primary').size !== 1 && idsOf('primary', 'replica').size > 1
-  return props.links.flatMap((link) => {
-    const [from, to] = [props.points.get(link.from), props.points.get(link.to)]
-    if (!from || !to) return []
-    const { start, end } = halfLine(from, to, props.nodeRadius + 6, props.centre)
-    const isLed = feeds(link.from, link.to) || feeds(link.to, link.from)
-    return [{
-      link, from, to, isLed, key: `${link.from}>${link.to}`, ends: { x1: start.x, y1: start.y, x2: end.x, y2: end.y },
-      isAside: senders.size > 0 && !isLed && !link.faulted,
-      // The arrow stands on the half next to the receiver.
-      arrow: senders.get(link.from) === link.to ? `translate(${start.x} ${start.y}) rotate(${(Math.atan2(from.y - to.y, from.x - to.x) * 180) / Math.PI}) scale(1.7) translate(-4 0)` : null,
-      // The member is the news, not its links.
-      state: gone.has(link.from) || gone.has(link.to) ? 'gone' : link.state,
-      weight: isLed || link.faulted ? Math.round(link.weight) : FOLLOWERS_WEIGHT_PX,
-      isSelected: props.selected?.from === link.from && props.selected.to === link.to,
-      isTold: props.lookedAt === null ? (isEven ? link.from < link.to : feeds(link.from, link.to)) : link.from === props.lookedAt,
-    }]
-    // Cuts are drawn last, so that no line covers their marks.
-  }).sort((one, other) => Number(one.state === 'down') - Number(other.state === 'down'))
+  return props.links
+    .flatMap((link) => {
+      const [from, to] = [props.points.get(link.from), props.points.get(link.to)]
+      if (!from || !to) return []
+      const { start, end } = halfLine(from, to, props.nodeRadius + 6, props.centre)
+      const isLed = feeds(link.from, link.to) || feeds(link.to, link.from)
+      return [
+        {
+          link,
+          from,
+          to,
+          isLed,
+          key: `${link.from}>${link.to}`,
+          ends: { x1: start.x, y1: start.y, x2: end.x, y2: end.y },
+          isAside: senders.size > 0 && !isLed && !link.faulted,
+          // The arrow stands on the half next to the receiver.
+          arrow:
+            senders.get(link.from) === link.to
+              ? `translate(${start.x} ${start.y}) rotate(${(Math.atan2(from.y - to.y, from.x - to.x) * 180) / Math.PI}) scale(1.7) translate(-4 0)`
+              : null,
+          // The member is the news, not its links.
+          state: gone.has(link.from) || gone.has(link.to) ? 'gone' : link.state,
+          weight: isLed || link.faulted ? Math.round(link.weight) : FOLLOWERS_WEIGHT_PX,
+          isSelected: props.selected?.from === link.from && props.selected.to === link.to,
+          isTold:
+            props.lookedAt === null
+              ? isEven
+                ? link.from < link.to
+                : feeds(link.from, link.to)
+              : link.from === props.lookedAt,
+        },
+      ]
+      // Cuts are drawn last, so that no line covers their marks.
+    })
+    .sort((one, other) => Number(one.state === 'down') - Number(other.state === 'down'))
 })
 const texts = computed(() => {
   const wanted = halves.value.flatMap(({ link, key, from, to, state, isSelected, isTold }) => {
     const rank = key === hovered.value || isSelected ? 2 : Number(isTold)
-    const lines = [state === 'up' ? (link.lagText ?? null) : null, props.showRtt && rank > 0 && state === 'up' ? link.rttText : null, props.showRates ? link.rateText : null].filter((text) => text !== null)
-    return lines.length === 0 || state === 'gone' ? [] : [{ key, from, to, lines, rank, shares: props.showRates ? SHARES.half : SHARES.link }]
+    const lines = [
+      state === 'up' ? (link.lagText ?? null) : null,
+      props.showRtt && rank > 0 && state === 'up' ? link.rttText : null,
+      props.showRates ? link.rateText : null,
+    ].filter((text) => text !== null)
+    return lines.length === 0 || state === 'gone'
+      ? []
+      : [{ key, from, to, lines, rank, shares: props.showRates ? SHARES.half : SHARES.link }]
   })
-  return placeTexts(wanted.sort((one, other) => other.rank - one.rank), [...props.points.values()], props.nodeRadius + 6, props.centre)
+  return placeTexts(
+    wanted.sort((one, other) => other.rank - one.rank),
+    [...props.points.values()],
+    props.nodeRadius + 6,
+    props.centre,
+  )
 })
 </script>
 
 <template>
   <g class="links">
     <g
-      v-for="{ link, key, from, to, ends, state, weight, isLed, isAside, isSelected, arrow } of halves" :key="key" class="half" :class="[state, { led: isLed, aside: isAside, faulted: link.faulted, selected: isSelected }]"
-      :data-link="key" @click.stop="emit('select', link.from, link.to)" @contextmenu="emit('menu', link.from, link.to)" @pointerenter="hovered = key" @pointerleave="hovered = null"
+      v-for="{ link, key, from, to, ends, state, weight, isLed, isAside, isSelected, arrow } of halves"
+      :key="key"
+      class="half"
+      :class="[state, { led: isLed, aside: isAside, faulted: link.faulted, selected: isSelected }]"
+      :data-link="key"
+      @click.stop="emit('select', link.from, link.to)"
+      @contextmenu="emit('menu', link.from, link.to)"
+      @pointerenter="hovered = key"
+      @pointerleave="hovered = null"
     >
       <title v-if="key === hovered">{{ link.description }}</title>
       <line class="reach" v-bind="ends" />
@@ -75,28 +113,91 @@ const texts = computed(() => {
         <circle r="8" /><path d="M-3.5 -3.5L3.5 3.5M-3.5 3.5L3.5 -3.5" />
       </g>
     </g>
-    <text v-for="text of texts" :key="text.key" class="label" :data-label="text.key" text-anchor="middle" :y="text.top - 3">
-      <tspan v-for="(line, index) of text.lines" :key="index" :x="text.left + text.width / 2" :dy="LINE_PX">{{ line }}</tspan>
+    <text
+      v-for="text of texts"
+      :key="text.key"
+      class="label"
+      :data-label="text.key"
+      text-anchor="middle"
+      :y="text.top - 3"
+    >
+      <tspan v-for="(line, index) of text.lines" :key="index" :x="text.left + text.width / 2" :dy="LINE_PX">{{
+        line
+      }}</tspan>
     </text>
   </g>
 </template>
 
 <style scoped>
-.reach { stroke: transparent; stroke-width: 16; pointer-events: stroke; }
-.wire { stroke: var(--line-control); stroke-linecap: butt; pointer-events: none; }
-.led .wire { stroke: var(--text-3); }
-.arrow { fill: var(--text-3); }
-.aside .wire { stroke: var(--line-strong); }
-.aside.up:not(:hover, .selected) .wire { opacity: 0.55; }
-.gone .wire { stroke: var(--line-strong); stroke-dasharray: 2 6; stroke-width: 1; }
-.half { cursor: pointer; }
-.half:hover .wire { stroke: var(--text-1); }
-.unknown .wire { stroke: var(--state-unknown); stroke-dasharray: 1 5; }
-.down .wire { stroke: var(--state-lost); stroke-dasharray: 5 6; stroke-width: 1.5; }
-.faulted.up .wire { stroke: var(--state-risk); stroke-dasharray: 9 3; }
-.selected .wire { stroke: var(--focus); }
-.selected .reach { stroke: color-mix(in srgb, var(--focus) 16%, transparent); }
-.break circle { fill: var(--surface-2); stroke: var(--state-lost); stroke-width: 1.6; }
-.break path { stroke: var(--state-lost); stroke-width: 2; stroke-linecap: round; }
-.label { font-size: 11px; fill: var(--text-2); paint-order: stroke; stroke: var(--surface-1); stroke-width: 4px; stroke-linejoin: round; pointer-events: none; }
+.reach {
+  stroke: transparent;
+  stroke-width: 16;
+  pointer-events: stroke;
+}
+.wire {
+  stroke: var(--line-control);
+  stroke-linecap: butt;
+  pointer-events: none;
+}
+.led .wire {
+  stroke: var(--text-3);
+}
+.arrow {
+  fill: var(--text-3);
+}
+.aside .wire {
+  stroke: var(--line-strong);
+}
+.aside.up:not(:hover, .selected) .wire {
+  opacity: 0.55;
+}
+.gone .wire {
+  stroke: var(--line-strong);
+  stroke-dasharray: 2 6;
+  stroke-width: 1;
+}
+.half {
+  cursor: pointer;
+}
+.half:hover .wire {
+  stroke: var(--text-1);
+}
+.unknown .wire {
+  stroke: var(--state-unknown);
+  stroke-dasharray: 1 5;
+}
+.down .wire {
+  stroke: var(--state-lost);
+  stroke-dasharray: 5 6;
+  stroke-width: 1.5;
+}
+.faulted.up .wire {
+  stroke: var(--state-risk);
+  stroke-dasharray: 9 3;
+}
+.selected .wire {
+  stroke: var(--focus);
+}
+.selected .reach {
+  stroke: color-mix(in srgb, var(--focus) 16%, transparent);
+}
+.break circle {
+  fill: var(--surface-2);
+  stroke: var(--state-lost);
+  stroke-width: 1.6;
+}
+.break path {
+  stroke: var(--state-lost);
+  stroke-width: 2;
+  stroke-linecap: round;
+}
+.label {
+  font-size: 11px;
+  fill: var(--text-2);
+  paint-order: stroke;
+  stroke: var(--surface-1);
+  stroke-width: 4px;
+  stroke-linejoin: round;
+  pointer-events: none;
+}
 </style>

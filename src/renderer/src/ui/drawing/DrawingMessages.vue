@@ -4,30 +4,44 @@ import { computed } from 'vue'
 import { hueOfKind, MESSAGE_SHAPE, type DrawingMessage } from './glyphs'
 import type { Point } from './layout'
 
-const props = defineProps<{ messages: readonly DrawingMessage[]; points: ReadonlyMap<string, Point>; nodeRadius: number }>()
+const props = defineProps<{
+  messages: readonly DrawingMessage[]
+  points: ReadonlyMap<string, Point>
+  nodeRadius: number
+}>()
 
 /** The two directions of a link pass each other side by side. */
 const ASIDE_PX = 5
 /** A lost message gets no further than this. */
 const LOST_AT = 0.55
 
-const drawn = computed(() => props.messages.flatMap((message) => {
-  const [from, to] = [props.points.get(message.from), props.points.get(message.to)]
-  if (!from || !to) return []
-  const [dx, dy] = [to.x - from.x, to.y - from.y]
-  const length = Math.max(1, Math.hypot(dx, dy))
-  const reach = Math.max(0, length - 2 * props.nodeRadius - 8)
-  const along = props.nodeRadius + 4 + Math.min(1, message.lost ? message.progress * LOST_AT : message.progress) * reach
-  const x = from.x + (dx / length) * along - (dy / length) * ASIDE_PX
-  const y = from.y + (dy / length) * along + (dx / length) * ASIDE_PX
-  const opacity = message.lost ? Math.max(0.15, 1 - message.progress) : 1
-  return [{ ...message, x, y, turn: (Math.atan2(dy, dx) * 180) / Math.PI, hue: hueOfKind(message.kind), opacity }]
-}))
+const drawn = computed(() =>
+  props.messages.flatMap((message) => {
+    const [from, to] = [props.points.get(message.from), props.points.get(message.to)]
+    if (!from || !to) return []
+    const [dx, dy] = [to.x - from.x, to.y - from.y]
+    const length = Math.max(1, Math.hypot(dx, dy))
+    const reach = Math.max(0, length - 2 * props.nodeRadius - 8)
+    const along =
+      props.nodeRadius + 4 + Math.min(1, message.lost ? message.progress * LOST_AT : message.progress) * reach
+    const x = from.x + (dx / length) * along - (dy / length) * ASIDE_PX
+    const y = from.y + (dy / length) * along + (dx / length) * ASIDE_PX
+    const opacity = message.lost ? Math.max(0.15, 1 - message.progress) : 1
+    return [{ ...message, x, y, turn: (Math.atan2(dy, dx) * 180) / Math.PI, hue: hueOfKind(message.kind), opacity }]
+  }),
+)
 </script>
 
 <template>
   <g class="messages" aria-hidden="true">
-    <g v-for="one of drawn" :key="one.key" class="message" :class="{ lost: one.lost }" :transform="`translate(${one.x.toFixed(1)} ${one.y.toFixed(1)})`" :style="{ '--hue': one.hue, opacity: one.opacity }">
+    <g
+      v-for="one of drawn"
+      :key="one.key"
+      class="message"
+      :class="{ lost: one.lost }"
+      :transform="`translate(${one.x.toFixed(1)} ${one.y.toFixed(1)})`"
+      :style="{ '--hue': one.hue, opacity: one.opacity }"
+    >
       <title>{{ one.kind }}</title>
       <path :transform="`rotate(${one.turn.toFixed(1)})`" :d="MESSAGE_SHAPE" />
       <path v-if="one.lost" class="cross" d="M-4 -4L4 4M-4 4L4 -4" />
@@ -36,6 +50,15 @@ const drawn = computed(() => props.messages.flatMap((message) => {
 </template>
 
 <style scoped>
-.message path { fill: var(--hue); stroke: var(--surface-1); stroke-width: 1; paint-order: stroke; }
-.message .cross { fill: none; stroke: var(--state-lost); stroke-width: 1.8; }
+.message path {
+  fill: var(--hue);
+  stroke: var(--surface-1);
+  stroke-width: 1;
+  paint-order: stroke;
+}
+.message .cross {
+  fill: none;
+  stroke: var(--state-lost);
+  stroke-width: 1.8;
+}
 </style>

@@ -1,4 +1,7 @@
-/** The keys of a drawing, the same in every kind of drawing. The menu key is left to the browser, which makes a contextmenu event of it. */
+/**
+ * The keys of a drawing, the same in every kind of drawing. The menu key is left to the browser, which makes a
+ * contextmenu event of it.
+ */
 import type { Direction } from './layout'
 
 export interface DrawingKeys {
@@ -9,7 +12,12 @@ export interface DrawingKeys {
   fit(): void
 }
 
-const DIRECTIONS: Readonly<Record<string, Direction>> = { ArrowLeft: 'left', ArrowRight: 'right', ArrowUp: 'up', ArrowDown: 'down' }
+const DIRECTIONS: Readonly<Record<string, Direction>> = {
+  ArrowLeft: 'left',
+  ArrowRight: 'right',
+  ArrowUp: 'up',
+  ArrowDown: 'down',
+}
 const ZOOM_STEP = 1.25
 
 export function useArrows(keys: DrawingKeys): { readonly onKey: (event: KeyboardEvent, id: string) => void } {

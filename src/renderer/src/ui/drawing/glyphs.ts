@@ -1,7 +1,22 @@
 /** What a member looks like. Told apart by shape first; colour only repeats it. */
 import { EPOCH_HUES, epochColour } from '../epoch'
 
-export type Glyph = 'leader' | 'deposed' | 'follower' | 'candidate' | 'learner' | 'observer' | 'witness' | 'watcher' | 'primary' | 'standby' | 'replica' | 'down' | 'paused' | 'stopped' | 'unknown'
+export type Glyph =
+  | 'leader'
+  | 'deposed'
+  | 'follower'
+  | 'candidate'
+  | 'learner'
+  | 'observer'
+  | 'witness'
+  | 'watcher'
+  | 'primary'
+  | 'standby'
+  | 'replica'
+  | 'down'
+  | 'paused'
+  | 'stopped'
+  | 'unknown'
 
 export interface DrawingNode {
   readonly id: string
@@ -91,7 +106,8 @@ export function glyphMark(glyph: Glyph, radius: number): string | null {
   if (glyph === 'stopped') return `M${-r / 2} ${-r / 2}h${r}v${r}h${-r}Z`
   if (glyph === 'deposed') return `${glyphMark('leader', radius)}M${-r * 1.7} ${r * 1.5}L${r * 1.7} ${-r * 1.5}`
   if (glyph === 'paused') return `M${-r * 0.6} ${-r}V${r}M${r * 0.6} ${-r}V${r}`
-  if (glyph === 'leader' || glyph === 'primary') return `M${-r * 1.1} ${r * 0.75}V${-r * 0.55}L${-r * 0.5} ${r * 0.05}L0 ${-r}L${r * 0.5} ${r * 0.05}L${r * 1.1} ${-r * 0.55}V${r * 0.75}Z`
+  if (glyph === 'leader' || glyph === 'primary')
+    return `M${-r * 1.1} ${r * 0.75}V${-r * 0.55}L${-r * 0.5} ${r * 0.05}L0 ${-r}L${r * 0.5} ${r * 0.05}L${r * 1.1} ${-r * 0.55}V${r * 0.75}Z`
   if (glyph === 'candidate') return `M0 ${r}V${-r}M${-r * 0.7} ${-r * 0.3}L0 ${-r}L${r * 0.7} ${-r * 0.3}`
   if (glyph === 'learner') return `M0 ${-r}V${r}M${-r * 0.7} ${r * 0.3}L0 ${r}L${r * 0.7} ${r * 0.3}`
   if (glyph === 'observer' || glyph === 'witness' || glyph === 'watcher') return `M${-r} 0H${r}`

@@ -4,31 +4,45 @@ import { drawingKindOf, halfLine, hullOf, layoutOf, nextInDirection, nodeAt, sid
 
 const room = { width: 900, height: 560 }
 const members = (count: number, domains = 0) =>
-  Array.from({ length: count }, (_, index) => ({ id: `n${index + 1}`, ...(domains > 0 ? { domain: `rack ${(index % domains) + 1}` } : {}) }))
+  Array.from({ length: count }, (_, index) => ({
+    id: `n${index + 1}`,
+    ...(domains > 0 ? { domain: `rack ${(index % domains) + 1}` } : {}),
+  }))
 
 describe('layout', () => {
   it('keeps every member inside the room and apart from the others', () => {
     fc.assert(
-      fc.property(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 260, max: 1600 }), fc.integer({ min: 150, max: 1000 }), (count, roomWidth, roomHeight) => {
-        // A room that is too small is drawn as a larger one of the same shape, and shrunk.
-        const { points, width, height } = layoutOf(members(count), { width: roomWidth, height: roomHeight })
-        expect(width / height).toBeCloseTo(roomWidth / roomHeight, 1)
-        const places = [...points.values()]
-        expect(places).toHaveLength(count)
-        for (const place of places) {
-          expect(place.x).toBeGreaterThanOrEqual(60)
-          expect(place.x).toBeLessThanOrEqual(width - 60)
-          expect(place.y).toBeGreaterThanOrEqual(40)
-          expect(place.y).toBeLessThanOrEqual(height - 64)
-        }
-        for (const a of places) for (const b of places) if (a !== b) expect(Math.abs(a.x - b.x) >= 104 || Math.abs(a.y - b.y) >= 92).toBe(true)
-      }),
+      fc.property(
+        fc.integer({ min: 1, max: 9 }),
+        fc.integer({ min: 260, max: 1600 }),
+        fc.integer({ min: 150, max: 1000 }),
+        (count, roomWidth, roomHeight) => {
+          // A room that is too small is drawn as a larger one of the same shape, and shrunk.
+          const { points, width, height } = layoutOf(members(count), { width: roomWidth, height: roomHeight })
+          expect(width / height).toBeCloseTo(roomWidth / roomHeight, 1)
+          const places = [...points.values()]
+          expect(places).toHaveLength(count)
+          for (const place of places) {
+            expect(place.x).toBeGreaterThanOrEqual(60)
+            expect(place.x).toBeLessThanOrEqual(width - 60)
+            expect(place.y).toBeGreaterThanOrEqual(40)
+            expect(place.y).toBeLessThanOrEqual(height - 64)
+          }
+          for (const a of places)
+            for (const b of places)
+              if (a !== b) expect(Math.abs(a.x - b.x) >= 104 || Math.abs(a.y - b.y) >= 92).toBe(true)
+        },
+      ),
     )
   })
   it('stands members of one domain together and outlines them', () => {
     const layout = layoutOf(members(6, 3), room)
     expect([...layout.points.keys()]).toEqual(['n1', 'n4', 'n2', 'n5', 'n3', 'n6'])
-    expect(layout.regions.map((region) => [region.domain, region.nodeIds])).toEqual([['rack 1', ['n1', 'n4']], ['rack 2', ['n2', 'n5']], ['rack 3', ['n3', 'n6']]])
+    expect(layout.regions.map((region) => [region.domain, region.nodeIds])).toEqual([
+      ['rack 1', ['n1', 'n4']],
+      ['rack 2', ['n2', 'n5']],
+      ['rack 3', ['n3', 'n6']],
+    ])
   })
   it('gives a thousand members places of their own', () => {
     const { points, kind } = layoutOf(members(1000, 12), room, 26)
@@ -69,13 +83,25 @@ describe('geometry', () => {
     expect(half.label.y).toBeLessThan(0)
   })
   it('hulls contain their points', () => {
-    expect(hullOf([{ x: 0, y: 0 }, { x: 4, y: 0 }, { x: 2, y: 1 }, { x: 4, y: 4 }, { x: 0, y: 4 }])).toHaveLength(4)
+    expect(
+      hullOf([
+        { x: 0, y: 0 },
+        { x: 4, y: 0 },
+        { x: 2, y: 1 },
+        { x: 4, y: 4 },
+        { x: 0, y: 4 },
+      ]),
+    ).toHaveLength(4)
   })
 })
 
 it('a chain hangs from its head to its tail, below those that are outside it', () => {
-  const { points } = layoutOf([{ id: 'n1', fedBy: 'n3' }, { id: 'n2', isHead: true }, { id: 'n3', fedBy: 'n2' }, { id: 'w1' }], { width: 800, height: 500 })
-  const along = (axis: 'x' | 'y'): string[] => [...points].sort(([, one], [, other]) => one[axis] - other[axis]).map(([id]) => id)
+  const { points } = layoutOf(
+    [{ id: 'n1', fedBy: 'n3' }, { id: 'n2', isHead: true }, { id: 'n3', fedBy: 'n2' }, { id: 'w1' }],
+    { width: 800, height: 500 },
+  )
+  const along = (axis: 'x' | 'y'): string[] =>
+    [...points].sort(([, one], [, other]) => one[axis] - other[axis]).map(([id]) => id)
   expect(along('x').filter((id) => id !== 'w1')).toEqual(['n2', 'n3', 'n1'])
   expect(along('y')).toEqual(['w1', 'n2', 'n1', 'n3'])
 })

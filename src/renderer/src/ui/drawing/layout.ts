@@ -1,4 +1,7 @@
-/** Where members stand. Pure and stable: the same members in the same room get the same places, whoever leads. Only a chain stands in its order. */
+/**
+ * Where members stand. Pure and stable: the same members in the same room get the same places, whoever leads. Only a
+ * chain stands in its order.
+ */
 
 export interface Point {
   readonly x: number
@@ -82,12 +85,27 @@ export function layoutOf(nodes: readonly LayoutNode[], room: Room, cell = 104): 
 /** A member or its words would stand outside the room, or on another's. */
 function isCrowded({ points, width, height }: Layout): boolean {
   const places = [...points.values()]
-  if (places.some(({ x, y }) => x < MEMBER_REACH.side || x > width - MEMBER_REACH.side || y < MEMBER_REACH.above || y > height - MEMBER_REACH.below)) return true
-  return places.some((one, index) => places.slice(index + 1).some((other) => Math.abs(one.x - other.x) < MEMBER_BOX.width && Math.abs(one.y - other.y) < MEMBER_BOX.height))
+  if (
+    places.some(
+      ({ x, y }) =>
+        x < MEMBER_REACH.side ||
+        x > width - MEMBER_REACH.side ||
+        y < MEMBER_REACH.above ||
+        y > height - MEMBER_REACH.below,
+    )
+  )
+    return true
+  return places.some((one, index) =>
+    places
+      .slice(index + 1)
+      .some((other) => Math.abs(one.x - other.x) < MEMBER_BOX.width && Math.abs(one.y - other.y) < MEMBER_BOX.height),
+  )
 }
 
 /** Members of one domain stand next to each other; otherwise the order given is kept. */
-export function byDomain<N extends LayoutNode>(nodes: readonly N[]): readonly { readonly domain: string | undefined; readonly nodes: readonly N[] }[] {
+export function byDomain<N extends LayoutNode>(
+  nodes: readonly N[],
+): readonly { readonly domain: string | undefined; readonly nodes: readonly N[] }[] {
   const groups = new Map<string | undefined, N[]>()
   for (const node of nodes) {
     const group = groups.get(node.domain)
@@ -100,13 +118,17 @@ export function byDomain<N extends LayoutNode>(nodes: readonly N[]): readonly { 
 export function ringLayout(nodes: readonly LayoutNode[], room: Room): Layout {
   const hasDomains = nodes.some((node) => node.domain !== undefined)
   const ordered = byDomain(nodes).flatMap((group) => group.nodes)
-  // Two members stand side by side; more begin at the top and go clockwise. In a low room four stand in two rows, not three.
-  const start = ordered.length === 2 ? Math.PI : ordered.length === 4 && room.height < LOW_ROOM_PX ? -0.75 * Math.PI : -Math.PI / 2
-  const directions = ordered.map((_, index) => start + (index * 2 * Math.PI) / ordered.length).map((angle) => ({ x: Math.cos(angle), y: Math.sin(angle) }))
+  // Two members stand side by side; more begin at the top and go clockwise. In a low room four stand in two rows, not
+  // three.
+  const start =
+    ordered.length === 2 ? Math.PI : ordered.length === 4 && room.height < LOW_ROOM_PX ? -0.75 * Math.PI : -Math.PI / 2
+  const directions = ordered
+    .map((_, index) => start + (index * 2 * Math.PI) / ordered.length)
+    .map((angle) => ({ x: Math.cos(angle), y: Math.sin(angle) }))
   const { centre, rx, ry } = ringIn(room, hasDomains, directions)
   const points = new Map<string, Point>()
   ordered.forEach((node, index) => {
-    const direction = ordered.length === 1 ? { x: 0, y: 0 } : directions[index] ?? { x: 0, y: 0 }
+    const direction = ordered.length === 1 ? { x: 0, y: 0 } : (directions[index] ?? { x: 0, y: 0 })
     points.set(node.id, { x: round(centre.x + rx * direction.x), y: round(centre.y + ry * direction.y) })
   })
   // The name of a domain stands outside its region, on the far side from the centre, and never outside the room.
@@ -115,17 +137,35 @@ export function ringLayout(nodes: readonly LayoutNode[], room: Room): Layout {
     const length = Math.max(1, Math.hypot(middle.x - centre.x, middle.y - centre.y))
     const x = middle.x + ((middle.x - centre.x) / length) * DOMAIN_NAME_OUT
     const y = middle.y + ((middle.y - centre.y) / length) * DOMAIN_NAME_OUT
-    return { x: round(Math.min(room.width - 40, Math.max(40, x))), y: round(Math.min(room.height - 8, Math.max(14, y))) }
+    return {
+      x: round(Math.min(room.width - 40, Math.max(40, x))),
+      y: round(Math.min(room.height - 8, Math.max(14, y))),
+    }
   }
   return { kind: 'ring', width: room.width, height: room.height, points, regions: regionsOf(nodes, points, outside) }
 }
 
-function ringIn(room: Room, hasDomains: boolean, directions: readonly Point[]): { readonly centre: Point; readonly rx: number; readonly ry: number } {
+function ringIn(
+  room: Room,
+  hasDomains: boolean,
+  directions: readonly Point[],
+): { readonly centre: Point; readonly rx: number; readonly ry: number } {
   const isLow = !hasDomains && room.height < LOW_ROOM_PX && directions.length > 2
-  const [top, bottom] = isLow ? [Math.min(...directions.map(({ y }) => y)), Math.max(...directions.map(({ y }) => y))] : [-1, 1]
+  const [top, bottom] = isLow
+    ? [Math.min(...directions.map(({ y }) => y)), Math.max(...directions.map(({ y }) => y))]
+    : [-1, 1]
   const margin = hasDomains ? RING_MARGIN_Y_WITH_DOMAINS : RING_MARGIN_Y
-  const ry = Math.max(40, isLow ? (room.height - LOW_MARGIN.top - LOW_MARGIN.bottom) / (bottom - top) : room.height / 2 - margin)
-  const rx = Math.max(60, Math.min(room.width / 2 - Math.min(RING_MARGIN_X, Math.max(60, room.width * RING_MARGIN_SHARE)), ry * (isLow ? LOW_RING_ASPECT_MAX : RING_ASPECT_MAX)))
+  const ry = Math.max(
+    40,
+    isLow ? (room.height - LOW_MARGIN.top - LOW_MARGIN.bottom) / (bottom - top) : room.height / 2 - margin,
+  )
+  const rx = Math.max(
+    60,
+    Math.min(
+      room.width / 2 - Math.min(RING_MARGIN_X, Math.max(60, room.width * RING_MARGIN_SHARE)),
+      ry * (isLow ? LOW_RING_ASPECT_MAX : RING_ASPECT_MAX),
+    ),
+  )
   return { centre: { x: room.width / 2, y: isLow ? LOW_MARGIN.top - top * ry : room.height / 2 }, rx, ry }
 }
 
@@ -141,17 +181,26 @@ function chainLayout(nodes: readonly LayoutNode[], { width, height }: Room): Lay
   const chain = chainOf(nodes)
   const others = nodes.map(({ id }) => id).filter((id) => !chain.includes(id))
   const free = Math.max(0, height - LOW_MARGIN.top - LOW_MARGIN.bottom)
-  const [sag, rise] = [chain.length > 2 ? Math.min(CHAIN.sagPx, free * 0.35) : 0, others.length > 0 ? Math.min(CHAIN.risePx, free * 0.65) : 0]
+  const [sag, rise] = [
+    chain.length > 2 ? Math.min(CHAIN.sagPx, free * 0.35) : 0,
+    others.length > 0 ? Math.min(CHAIN.risePx, free * 0.65) : 0,
+  ]
   const endsY = LOW_MARGIN.top + (free - sag + rise) / 2
-  const at = (share: number, y: number): Point => ({ x: round(CHAIN.marginPx + share * (width - 2 * CHAIN.marginPx)), y: round(y) })
+  const at = (share: number, y: number): Point => ({
+    x: round(CHAIN.marginPx + share * (width - 2 * CHAIN.marginPx)),
+    y: round(y),
+  })
   const bow = (share: number): number => 4 * share * (1 - share)
   const hanging = (share: number): Point => at(share, endsY + sag * bow(share))
   const arching = (share: number): Point => at(share, endsY - rise * bow(share))
   const points = new Map([
-    ...chain.map((id, i) => [id, hanging(i / Math.max(1, chain.length - 1))] as const), ...others.map((id, i) => [id, arching((i + 1) / (others.length + 1))] as const),
+    ...chain.map((id, i) => [id, hanging(i / Math.max(1, chain.length - 1))] as const),
+    ...others.map((id, i) => [id, arching((i + 1) / (others.length + 1))] as const),
   ])
   // Members of one domain need not be neighbours, so each has a region of its own.
-  const regions = nodes.flatMap((node) => regionsOf([node], points, ([place = at(0, 0)]) => ({ x: place.x, y: Math.max(0, place.y - DOMAIN_NAME_OUT) })))
+  const regions = nodes.flatMap((node) =>
+    regionsOf([node], points, ([place = at(0, 0)]) => ({ x: place.x, y: Math.max(0, place.y - DOMAIN_NAME_OUT) })),
+  )
   return { kind: 'chain', width, height, points, regions }
 }
 
@@ -168,14 +217,27 @@ export function blockLayout(nodes: readonly LayoutNode[], room: Room, cell: numb
   const aspect = groups.length > 1 ? 1.4 : Math.max(0.5, Math.min(3, room.width / Math.max(1, room.height)))
   const blocks = groups.map((group): Block => {
     const columns = Math.max(1, Math.ceil(Math.sqrt(group.nodes.length * aspect)))
-    return { nodes: group.nodes, columns, width: columns * cell, height: Math.ceil(group.nodes.length / columns) * cell }
+    return {
+      nodes: group.nodes,
+      columns,
+      width: columns * cell,
+      height: Math.ceil(group.nodes.length / columns) * cell,
+    }
   })
-  const scaleOf = (layout: Pick<Layout, 'width' | 'height'>): number => Math.min(room.width / layout.width, room.height / layout.height)
+  const scaleOf = (layout: Pick<Layout, 'width' | 'height'>): number =>
+    Math.min(room.width / layout.width, room.height / layout.height)
   // Many blocks differ little from one count to the next; a few counts suffice.
   const rows = [1, 2, 3, 4, 5, 6, 8, 10, 12, 16, 24, 32].filter((perRow) => perRow <= Math.max(1, blocks.length))
   const candidates = rows.map((perRow) => arrange(blocks, perRow, cell))
   const best = candidates.reduce((one, other) => (scaleOf(other) > scaleOf(one) ? other : one))
-  return { kind: 'blocks', ...best, regions: regionsOf(nodes, best.points, (places) => ({ x: Math.min(...places.map((place) => place.x)), y: Math.min(...places.map((place) => place.y)) - cell * 0.72 })) }
+  return {
+    kind: 'blocks',
+    ...best,
+    regions: regionsOf(nodes, best.points, (places) => ({
+      x: Math.min(...places.map((place) => place.x)),
+      y: Math.min(...places.map((place) => place.y)) - cell * 0.72,
+    })),
+  }
 }
 
 /** The name of a domain stands between the blocks. */
@@ -188,7 +250,10 @@ function arrange(blocks: readonly Block[], perRow: number, cell: number): Pick<L
   blocks.forEach((block, at) => {
     if (at > 0 && at % perRow === 0) [x, y, rowHeight] = [gap, y + rowHeight + gap, 0]
     block.nodes.forEach((node, index) => {
-      points.set(node.id, { x: x + ((index % block.columns) + 0.5) * cell, y: y + (Math.floor(index / block.columns) + 0.5) * cell })
+      points.set(node.id, {
+        x: x + ((index % block.columns) + 0.5) * cell,
+        y: y + (Math.floor(index / block.columns) + 0.5) * cell,
+      })
     })
     x += block.width + gap
     width = Math.max(width, x)
@@ -197,12 +262,21 @@ function arrange(blocks: readonly Block[], perRow: number, cell: number): Pick<L
   return { width, height: y + rowHeight + gap, points }
 }
 
-function regionsOf(nodes: readonly LayoutNode[], points: ReadonlyMap<string, Point>, labelAt: (places: readonly Point[]) => Point): readonly Region[] {
+function regionsOf(
+  nodes: readonly LayoutNode[],
+  points: ReadonlyMap<string, Point>,
+  labelAt: (places: readonly Point[]) => Point,
+): readonly Region[] {
   const regions: Region[] = []
   for (const group of byDomain(nodes)) {
     if (group.domain === undefined) continue
     const places = group.nodes.map((node) => points.get(node.id)).filter((point) => point !== undefined)
-    regions.push({ domain: group.domain, nodeIds: group.nodes.map((node) => node.id), outline: hullOf(places), label: labelAt(places) })
+    regions.push({
+      domain: group.domain,
+      nodeIds: group.nodes.map((node) => node.id),
+      outline: hullOf(places),
+      label: labelAt(places),
+    })
   }
   return regions
 }
@@ -230,7 +304,11 @@ export function hullOf(points: readonly Point[]): readonly Point[] {
 const turn = (a: Point, b: Point, c: Point): number => (b.x - a.x) * (c.y - a.y) - (b.y - a.y) * (c.x - a.x)
 
 /** The members on either side of a line drawn through the picture; null where all stand on one side. */
-export function sidesOf(points: ReadonlyMap<string, Point>, a: Point, b: Point): readonly [readonly string[], readonly string[]] | null {
+export function sidesOf(
+  points: ReadonlyMap<string, Point>,
+  a: Point,
+  b: Point,
+): readonly [readonly string[], readonly string[]] | null {
   const [left, right]: [string[], string[]] = [[], []]
   for (const [id, point] of points) (turn(a, b, point) >= 0 ? left : right).push(id)
   return left.length > 0 && right.length > 0 ? [left, right] : null
@@ -279,17 +357,35 @@ export interface HalfLine {
 const LABEL_AT_SHARE = 0.58
 const LABEL_ASIDE = { beside: 8, above: 9, below: 17 } as const
 
-/** The stretch of a link that belongs to its sender: from the sender's edge to just short of the middle. Text goes on the side away from `centre`. */
-export function halfLine(from: Point, to: Point, nodeRadius: number, centre: Point, labelAtShare = LABEL_AT_SHARE): HalfLine {
+/**
+ * The stretch of a link that belongs to its sender: from the sender's edge to just short of the middle. Text goes on
+ * the side away from `centre`.
+ */
+export function halfLine(
+  from: Point,
+  to: Point,
+  nodeRadius: number,
+  centre: Point,
+  labelAtShare = LABEL_AT_SHARE,
+): HalfLine {
   const length = Math.max(1, Math.hypot(to.x - from.x, to.y - from.y))
   const unit = { x: (to.x - from.x) / length, y: (to.y - from.y) / length }
   const outward = -unit.y * ((from.x + to.x) / 2 - centre.x) + unit.x * ((from.y + to.y) / 2 - centre.y) >= 0 ? 1 : -1
   const normal = { x: -unit.y * outward, y: unit.x * outward }
-  const at = (distance: number, aside = 0): Point => ({ x: round(from.x + unit.x * distance + normal.x * aside), y: round(from.y + unit.y * distance + normal.y * aside) })
+  const at = (distance: number, aside = 0): Point => ({
+    x: round(from.x + unit.x * distance + normal.x * aside),
+    y: round(from.y + unit.y * distance + normal.y * aside),
+  })
   const reach = Math.max(nodeRadius, length / 2 - 3)
   const anchor = normal.x > 0.4 ? 'start' : normal.x < -0.4 ? 'end' : 'middle'
   const aside = anchor !== 'middle' ? LABEL_ASIDE.beside : normal.y < 0 ? LABEL_ASIDE.above : LABEL_ASIDE.below
-  return { start: at(nodeRadius), end: at(reach), label: at(nodeRadius + (reach - nodeRadius) * labelAtShare, aside), anchor, normal }
+  return {
+    start: at(nodeRadius),
+    end: at(reach),
+    label: at(nodeRadius + (reach - nodeRadius) * labelAtShare, aside),
+    anchor,
+    normal,
+  }
 }
 
 const round = (value: number): number => Math.round(value * 10) / 10

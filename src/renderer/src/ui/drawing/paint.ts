@@ -53,9 +53,19 @@ export function readPalette(element: Element): Palette {
   const style = getComputedStyle(element)
   const token = (name: string): string => style.getPropertyValue(name).trim() || '#888'
   return {
-    ground: token('--surface-1'), region: token('--surface-0'), line: token('--line-strong'), text: token('--text-1'), faint: token('--text-3'),
-    leader: token('--accent'), lost: token('--state-lost'), risk: token('--state-risk'), unknown: token('--state-unknown'), focus: token('--focus'),
-    shape: token('--surface-2'), epochs: Object.fromEntries(EPOCHS.map((name) => [name, token(name)])), font: style.fontFamily || 'sans-serif',
+    ground: token('--surface-1'),
+    region: token('--surface-0'),
+    line: token('--line-strong'),
+    text: token('--text-1'),
+    faint: token('--text-3'),
+    leader: token('--accent'),
+    lost: token('--state-lost'),
+    risk: token('--state-risk'),
+    unknown: token('--state-unknown'),
+    focus: token('--focus'),
+    shape: token('--surface-2'),
+    epochs: Object.fromEntries(EPOCHS.map((name) => [name, token(name)])),
+    font: style.fontFamily || 'sans-serif',
   }
 }
 
@@ -88,7 +98,12 @@ function paintRegions(context: CanvasRenderingContext2D, { layout, scale }: Pict
   }
 }
 
-function strokeLinks(context: CanvasRenderingContext2D, links: Iterable<Wire>, points: ReadonlyMap<string, Point>, half: boolean): void {
+function strokeLinks(
+  context: CanvasRenderingContext2D,
+  links: Iterable<Wire>,
+  points: ReadonlyMap<string, Point>,
+  half: boolean,
+): void {
   context.beginPath()
   for (const link of links) {
     const [from, to] = [points.get(link.from), points.get(link.to)]
@@ -122,7 +137,12 @@ function paintLinks(context: CanvasRenderingContext2D, picture: Picture, palette
     context.globalAlpha = 0.35
     context.strokeStyle = palette.line
     context.lineWidth = 0.8 / scale
-    strokeLinks(context, links.filter((link) => link.state === 'up'), points, false)
+    strokeLinks(
+      context,
+      links.filter((link) => link.state === 'up'),
+      points,
+      false,
+    )
     context.globalAlpha = 1
   }
   context.strokeStyle = palette.lost
@@ -131,7 +151,12 @@ function paintLinks(context: CanvasRenderingContext2D, picture: Picture, palette
   if (selected === null) return
   context.strokeStyle = palette.focus
   context.lineWidth = 1.8 / scale
-  strokeLinks(context, links.filter((link) => link.from === selected && link.state === 'up'), points, false)
+  strokeLinks(
+    context,
+    links.filter((link) => link.from === selected && link.state === 'up'),
+    points,
+    false,
+  )
 }
 
 function centreOf(ids: readonly string[], points: ReadonlyMap<string, Point>): Point {
@@ -160,15 +185,23 @@ function trace(context: CanvasRenderingContext2D, glyph: Glyph, { x, y }: Point)
     context.lineTo(x, y + r)
     context.lineTo(x - r, y)
     context.closePath()
-  } else if (glyph === 'primary' || glyph === 'standby' || glyph === 'replica' || glyph === 'stopped') context.rect(x - DOT * 0.8, y - DOT * 0.8, DOT * 1.6, DOT * 1.6)
+  } else if (glyph === 'primary' || glyph === 'standby' || glyph === 'replica' || glyph === 'stopped')
+    context.rect(x - DOT * 0.8, y - DOT * 0.8, DOT * 1.6, DOT * 1.6)
   else {
     context.moveTo(x + DOT, y)
     context.arc(x, y, DOT, 0, Math.PI * 2)
   }
 }
 
-function paintNodes(context: CanvasRenderingContext2D, { layout, nodes, found, selected, cursor, scale }: Picture, palette: Palette): void {
-  const batches = new Map<string, { readonly fill: string; readonly stroke: string; readonly places: [Glyph, Point][] }>()
+function paintNodes(
+  context: CanvasRenderingContext2D,
+  { layout, nodes, found, selected, cursor, scale }: Picture,
+  palette: Palette,
+): void {
+  const batches = new Map<
+    string,
+    { readonly fill: string; readonly stroke: string; readonly places: [Glyph, Point][] }
+  >()
   for (const node of nodes) {
     const point = layout.points.get(node.id)
     if (!point) continue
@@ -220,7 +253,10 @@ function coloursOf(node: DrawingNode, palette: Palette): readonly [fill: string,
   if (node.glyph === 'paused') return [palette.text, palette.text]
   if (node.glyph === 'candidate') return [palette.shape, palette.risk]
   if (['unknown', 'stopped', 'deposed'].includes(node.glyph) || node.stale) return [palette.ground, palette.unknown]
-  return [palette.shape, node.epoch === null ? palette.line : (palette.epochs[epochVariable(node.epoch)] ?? palette.line)]
+  return [
+    palette.shape,
+    node.epoch === null ? palette.line : (palette.epochs[epochVariable(node.epoch)] ?? palette.line),
+  ]
 }
 
 function paintNames(context: CanvasRenderingContext2D, picture: Picture, palette: Palette): void {

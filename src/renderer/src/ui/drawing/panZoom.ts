@@ -28,7 +28,10 @@ export function usePanZoom() {
     offset.value = { x: (room.width - width * scale.value) / 2, y: (room.height - height * scale.value) / 2 }
   }
   /** From a place on the element to a place in the drawing. */
-  const toDrawing = (place: Point): Point => ({ x: (place.x - offset.value.x) / scale.value, y: (place.y - offset.value.y) / scale.value })
+  const toDrawing = (place: Point): Point => ({
+    x: (place.x - offset.value.x) / scale.value,
+    y: (place.y - offset.value.y) / scale.value,
+  })
 
   function onWheel(event: WheelEvent): void {
     event.preventDefault()

@@ -1,12 +1,7 @@
 export default {
   cockpit: {
     view: 'Part of the Lab',
-    views: {
-      probe: 'Probe',
-      cockpit: 'Cockpit',
-      links: 'Links',
-      options: 'Options',
-    },
+    views: { probe: 'Probe', cockpit: 'Cockpit', links: 'Links', options: 'Options' },
     presentOnly: 'The past is shown. Processes are listed and changed in the present only.',
     second: 'Now press the member at the other end from {name}.',
     noPid: 'no pid',
@@ -34,7 +29,13 @@ export default {
       both: 'Without a leader for {span}, {requests}.',
       led: 'No leader lost.',
       ledBoth: 'No leader lost, {requests}.',
-      unelected: { counting: 'Without writes for {span} …', leaderless: 'Without writes for {span}.', both: 'Without writes for {span}, {requests}.', led: 'Writes went on.', ledBoth: 'Writes went on, {requests}.' },
+      unelected: {
+        counting: 'Without writes for {span} …',
+        leaderless: 'Without writes for {span}.',
+        both: 'Without writes for {span}, {requests}.',
+        led: 'Writes went on.',
+        ledBoth: 'Writes went on, {requests}.',
+      },
       waited: 'no request waited | {count} request waited | {count} requests waited',
       failed: '{waited}, {count} failed',
     },

@@ -25,4 +25,30 @@ import standbys from './standbys'
 import simulator from './simulator'
 import vitals from './vitals'
 
-export default { ui: ENGLISH_WORDS, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, ...shards, ...stack, attach, conflicts, failures, groups, many, standbys, sentences: { ...ENGLISH, ...CONSOLE_SENTENCES } }
+export default {
+  ui: ENGLISH_WORDS,
+  shell,
+  ...screens,
+  ...pages,
+  ...routes,
+  ...alerting,
+  ...options,
+  ...cockpit,
+  ...probe,
+  ...prometheus,
+  ...member,
+  ...hosts,
+  ...incidents,
+  ...simulator,
+  ...compare,
+  ...vitals,
+  ...shards,
+  ...stack,
+  attach,
+  conflicts,
+  failures,
+  groups,
+  many,
+  standbys,
+  sentences: { ...ENGLISH, ...CONSOLE_SENTENCES },
+}

@@ -4,12 +4,7 @@ import type en from '../en/cockpit'
 export default {
   cockpit: {
     view: '实验室的部分',
-    views: {
-      probe: '探测',
-      cockpit: '驾驶舱',
-      links: '链路',
-      options: '选项',
-    },
+    views: { probe: '探测', cockpit: '驾驶舱', links: '链路', options: '选项' },
     presentOnly: '正在显示过去的时刻。只能查看和更改当前的进程。',
     second: '再点击 {name} 另一端的成员。',
     noPid: '无进程号',
@@ -37,7 +32,13 @@ export default {
       both: '{span}没有领导者，{requests}。',
       led: '未导致失去领导者。',
       ledBoth: '未导致失去领导者，{requests}。',
-      unelected: { counting: '已有 {span}无法写入……', leaderless: '{span}无法写入。', both: '{span}无法写入，{requests}。', led: '写入未中断。', ledBoth: '写入未中断，{requests}。' },
+      unelected: {
+        counting: '已有 {span}无法写入……',
+        leaderless: '{span}无法写入。',
+        both: '{span}无法写入，{requests}。',
+        led: '写入未中断。',
+        ledBoth: '写入未中断，{requests}。',
+      },
       waited: '没有请求等待 | {count} 个请求等待 | {count} 个请求等待',
       failed: '{waited}，{count} 个失败',
     },

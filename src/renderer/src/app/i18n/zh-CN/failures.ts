@@ -49,8 +49,14 @@ export default {
   'protocol-unsupported': { text: '该集群的协议不支持此操作。', hint: '可以创建使用其他协议的集群。' },
   'group-refused': { text: '集群的成员拒绝了这项操作。', hint: '可能有另一项变更正在进行；请查看成员后重试。' },
   'no-such-member': { text: '它不是该集群的成员。', hint: '请查看当前有哪些成员。' },
-  'may-lose-writes': { text: '已停止或正在填充的成员可能是已确认写入仅有的持有者。', hint: '请先恢复它们，或确认放弃这些写入。' },
-  'not-caught-up': { text: '该节点尚未追上进度，仍是学习者。', hint: '待它追上后，将其设为投票成员。如果它要替换另一个成员，再移除那个成员。' },
+  'may-lose-writes': {
+    text: '已停止或正在填充的成员可能是已确认写入仅有的持有者。',
+    hint: '请先恢复它们，或确认放弃这些写入。',
+  },
+  'not-caught-up': {
+    text: '该节点尚未追上进度，仍是学习者。',
+    hint: '待它追上后，将其设为投票成员。如果它要替换另一个成员，再移除那个成员。',
+  },
   'unknown-outcome': { text: '操作已经开始，结果未知。', hint: '请先查看各成员的陈述，再决定是否重试。' },
   'no-leader': { text: '该集群目前没有成员领导。', hint: '请等待选举完成，或恢复缺失的成员。' },
   'still-quorate': { text: '该集群仍有多数成员应答。', hint: '请用普通方式变更其成员。' },
@@ -63,14 +69,29 @@ export default {
   'no-ssh': { text: '该地址没有 SSH 服务响应。', hint: '请检查端口，稍后再试。' },
   'no-common-algorithm': { text: 'SSH 服务器没有提供可安全使用的算法。', hint: '请更新该主机的 SSH 服务器。' },
   'host-unknown': { text: '该主机的密钥未知。', hint: '请与主机所有者核对指纹，然后用 ssh 连接一次。' },
-  'host-key-changed': { text: '该主机的密钥与以前不同。', hint: '请询问主机所有者，可能有人在窃听。仅在确认新密钥正确后，才从 known_hosts 中删除旧的那一行。' },
+  'host-key-changed': {
+    text: '该主机的密钥与以前不同。',
+    hint: '请询问主机所有者，可能有人在窃听。仅在确认新密钥正确后，才从 known_hosts 中删除旧的那一行。',
+  },
   'host-key-revoked': { text: '该主机的密钥已被吊销。', hint: '请不要连接，并询问主机所有者。' },
   'login-rejected': { text: '该主机拒绝了登录。', hint: '请检查用户名，并确认主机上已有您的密钥。' },
-  'needs-system-ssh': { text: '只有 ssh 程序能连接该主机，而此处无法使用它。', hint: '请安装 OpenSSH 客户端。在 Windows 上，请为该主机添加使用 ProxyJump 和普通密钥的配置。' },
-  'commands-refused': { text: '连接该主机需要在这台计算机上运行命令，但尚未获得允许。', hint: '请重新连接，阅读这些命令，确认是您自己的再允许。' },
+  'needs-system-ssh': {
+    text: '只有 ssh 程序能连接该主机，而此处无法使用它。',
+    hint: '请安装 OpenSSH 客户端。在 Windows 上，请为该主机添加使用 ProxyJump 和普通密钥的配置。',
+  },
+  'commands-refused': {
+    text: '连接该主机需要在这台计算机上运行命令，但尚未获得允许。',
+    hint: '请重新连接，阅读这些命令，确认是您自己的再允许。',
+  },
   'connection-lost': { text: '与主机的连接已中断。', hint: '请检查网络，并在重试前先确认已发生的变化。' },
-  refused: { text: '该主机拒绝打开通道。', hint: '其 SSH 服务器可能禁止此操作：请查看 AllowTcpForwarding 和 MaxSessions。' },
-  'no-socket-files': { text: '经由其他主机连接需要套接字文件，而此处无法创建。', hint: 'Windows 上请改在 Linux 或 macOS 运行 quorate serve；其他系统请检查临时文件夹的空间。' },
+  refused: {
+    text: '该主机拒绝打开通道。',
+    hint: '其 SSH 服务器可能禁止此操作：请查看 AllowTcpForwarding 和 MaxSessions。',
+  },
+  'no-socket-files': {
+    text: '经由其他主机连接需要套接字文件，而此处无法创建。',
+    hint: 'Windows 上请改在 Linux 或 macOS 运行 quorate serve；其他系统请检查临时文件夹的空间。',
+  },
   'no-node': { text: '该主机上没有 Node。', hint: '请在主机上安装 Node 20 或更新版本。' },
   'node-too-old': { text: '该主机上的 Node 版本过旧。', hint: '请在主机上安装 Node 20 或更新版本。' },
   'read-only': { text: '无法写入该主机的用户目录。', hint: '请让该用户可以写入自己的目录。' },
@@ -83,7 +104,10 @@ export default {
   'needs-agreement': { text: '这需要成员就同一顺序达成一致。', hint: '请选择较弱的级别，或使用有领导者的集群。' },
   'level-refused': { text: '该集群无法提供这一一致性级别。', hint: '请选择较弱的级别。' },
   'needs-stop': { text: '这一项必须在没有成员运行时为全体一起更改。', hint: '请停止集群，更改后再启动。' },
-  'would-lose-quorum': { text: '集群目前不能暂时失去任何成员。', hint: '请恢复没有应答的成员；不能容忍失效的集群需要停止、更改，再启动。' },
+  'would-lose-quorum': {
+    text: '集群目前不能暂时失去任何成员。',
+    hint: '请恢复没有应答的成员；不能容忍失效的集群需要停止、更改，再启动。',
+  },
 
   'disk-failed': { text: '写入磁盘时出错，节点已自行停止。', hint: '请检查磁盘，再启动该节点。' },
   'log-corrupt': { text: '节点的日志已损坏，无法启动。', hint: '请用其他成员重新填充它。' },

@@ -24,4 +24,30 @@ import simulator from './simulator'
 import ui from './ui'
 import vitals from './vitals'
 
-export default { ui, shell, ...screens, ...pages, ...routes, ...alerting, ...options, ...cockpit, ...probe, ...prometheus, ...member, ...hosts, ...incidents, ...simulator, ...compare, ...vitals, ...shards, ...stack, attach, conflicts, failures, groups, many, standbys, sentences: CHINESE.sentences }
+export default {
+  ui,
+  shell,
+  ...screens,
+  ...pages,
+  ...routes,
+  ...alerting,
+  ...options,
+  ...cockpit,
+  ...probe,
+  ...prometheus,
+  ...member,
+  ...hosts,
+  ...incidents,
+  ...simulator,
+  ...compare,
+  ...vitals,
+  ...shards,
+  ...stack,
+  attach,
+  conflicts,
+  failures,
+  groups,
+  many,
+  standbys,
+  sentences: CHINESE.sentences,
+}

@@ -12,19 +12,43 @@ const props = defineProps<{ probe: Probe; disabled: boolean }>()
 const { t } = useI18n()
 const isAsking = ref(false)
 /** The command line may have chosen a value that is not among the usual ones. */
-const choices = <Value,>(usual: readonly Value[], chosen: Value, textOf: (value: Value) => string) => [...new Set([...usual, chosen])].map((value) => ({ value, text: textOf(value) }))
+const choices = <Value>(usual: readonly Value[], chosen: Value, textOf: (value: Value) => string) =>
+  [...new Set([...usual, chosen])].map((value) => ({ value, text: textOf(value) }))
 const kindsIn = (joined: string) => PROBE_FAULTS.filter((kind) => joined.includes(kind))
-const faultsText = (joined: string): string => (joined === PROBE_FAULTS.join() ? t('probe.kinds.all') : kindsIn(joined).map((kind) => t(`probe.kinds.${kind}`)).join(' + ') || t('probe.kinds.none'))
+const faultsText = (joined: string): string =>
+  joined === PROBE_FAULTS.join()
+    ? t('probe.kinds.all')
+    : kindsIn(joined)
+        .map((kind) => t(`probe.kinds.${kind}`))
+        .join(' + ') || t('probe.kinds.none')
 /** Single keys at each level, then the models of transactions. */
 const promises = computed(() => [
-  ...LEVELS.map((value) => ({ value, text: t(`probe.levels.${value}`), disabled: !props.probe.offered.includes(value) })),
-  ...PROBE_MODELS.filter((value) => value !== 'kv').map((value) => ({ value, text: t('probe.ofTransactions', { model: t(`probe.models.${value}`) }), disabled: !props.probe.hasTransactions })),
+  ...LEVELS.map((value) => ({
+    value,
+    text: t(`probe.levels.${value}`),
+    disabled: !props.probe.offered.includes(value),
+  })),
+  ...PROBE_MODELS.filter((value) => value !== 'kv').map((value) => ({
+    value,
+    text: t('probe.ofTransactions', { model: t(`probe.models.${value}`) }),
+    disabled: !props.probe.hasTransactions,
+  })),
 ])
-const promise = computed(() => (props.probe.settings.model === 'kv' ? props.probe.settings.consistency : props.probe.settings.model))
-const choose = (chosen: string): void => props.probe.choose({ consistency: LEVELS.find((each) => each === chosen) ?? 'strong', model: PROBE_MODELS.find((each) => each === chosen) ?? 'kv' })
+const promise = computed(() =>
+  props.probe.settings.model === 'kv' ? props.probe.settings.consistency : props.probe.settings.model,
+)
+const choose = (chosen: string): void =>
+  props.probe.choose({
+    consistency: LEVELS.find((each) => each === chosen) ?? 'strong',
+    model: PROBE_MODELS.find((each) => each === chosen) ?? 'kv',
+  })
 const clients = computed(() => choices([2, 4, 8, 16, 32], props.probe.settings.clients, String))
-const seconds = computed(() => choices([5, 10, 20, 60, 300], props.probe.settings.seconds, (n) => t('probe.seconds', { n })))
-const faults = computed(() => choices(['partition,kill', ...PROBE_FAULTS, PROBE_FAULTS.join(), ''], props.probe.settings.faults.join(), faultsText))
+const seconds = computed(() =>
+  choices([5, 10, 20, 60, 300], props.probe.settings.seconds, (n) => t('probe.seconds', { n })),
+)
+const faults = computed(() =>
+  choices(['partition,kill', ...PROBE_FAULTS, PROBE_FAULTS.join(), ''], props.probe.settings.faults.join(), faultsText),
+)
 
 function press(isConfirmed: boolean): void {
   const { probe } = props
@@ -35,17 +59,63 @@ function press(isConfirmed: boolean): void {
 </script>
 
 <template>
-  <label>{{ t('probe.promise') }}<Select :model-value="promise" :options="promises" :disabled="probe.isRunning" @update:model-value="choose" /></label>
-  <label>{{ t('probe.clients') }}<Select :model-value="probe.settings.clients" :options="clients" :disabled="probe.isRunning" @update:model-value="probe.choose({ clients: $event })" /></label>
-  <label>{{ t('probe.for') }}<Select :model-value="probe.settings.seconds" :options="seconds" :disabled="probe.isRunning" @update:model-value="probe.choose({ seconds: $event })" /></label>
-  <label>{{ t('probe.faults') }}<Select :model-value="probe.settings.faults.join()" :options="faults" :disabled="probe.isRunning" @update:model-value="probe.choose({ faults: kindsIn($event) })" /></label>
-  <Button class="go" :variant="probe.isRunning ? 'default' : 'primary'" :disabled="disabled && !probe.isRunning" :busy="probe.isRunning && probe.run?.isCancelled === true" @press="press(false)">
-    <template #icon><component :is="probe.isRunning ? X : Play" :size="13" aria-hidden="true" /></template>{{ t(probe.isRunning ? 'probe.cancel' : probe.run ? 'probe.again' : 'probe.start') }}
+  <label
+    >{{ t('probe.promise')
+    }}<Select :model-value="promise" :options="promises" :disabled="probe.isRunning" @update:model-value="choose"
+  /></label>
+  <label
+    >{{ t('probe.clients')
+    }}<Select
+      :model-value="probe.settings.clients"
+      :options="clients"
+      :disabled="probe.isRunning"
+      @update:model-value="probe.choose({ clients: $event })"
+  /></label>
+  <label
+    >{{ t('probe.for')
+    }}<Select
+      :model-value="probe.settings.seconds"
+      :options="seconds"
+      :disabled="probe.isRunning"
+      @update:model-value="probe.choose({ seconds: $event })"
+  /></label>
+  <label
+    >{{ t('probe.faults')
+    }}<Select
+      :model-value="probe.settings.faults.join()"
+      :options="faults"
+      :disabled="probe.isRunning"
+      @update:model-value="probe.choose({ faults: kindsIn($event) })"
+  /></label>
+  <Button
+    class="go"
+    :variant="probe.isRunning ? 'default' : 'primary'"
+    :disabled="disabled && !probe.isRunning"
+    :busy="probe.isRunning && probe.run?.isCancelled === true"
+    @press="press(false)"
+  >
+    <template #icon><component :is="probe.isRunning ? X : Play" :size="13" aria-hidden="true" /></template
+    >{{ t(probe.isRunning ? 'probe.cancel' : probe.run ? 'probe.again' : 'probe.start') }}
   </Button>
-  <ConfirmDialog v-model:open="isAsking" :title="t('probe.ask.title')" :description="t('probe.ask.text', { hosts: probe.hosts.join(', ') })" :confirm="t('probe.start')" @confirm="press(true)" />
+  <ConfirmDialog
+    v-model:open="isAsking"
+    :title="t('probe.ask.title')"
+    :description="t('probe.ask.text', { hosts: probe.hosts.join(', ') })"
+    :confirm="t('probe.start')"
+    @confirm="press(true)"
+  />
 </template>
 
 <style scoped>
-label { display: flex; align-items: center; gap: var(--space-1); color: var(--text-2); font-size: var(--text-s); white-space: nowrap; }
-.go { min-width: 116px; }
+label {
+  display: flex;
+  align-items: center;
+  gap: var(--space-1);
+  color: var(--text-2);
+  font-size: var(--text-s);
+  white-space: nowrap;
+}
+.go {
+  min-width: 116px;
+}
 </style>

@@ -20,10 +20,13 @@ export function useProbe(clusterId: string, state: Readonly<Ref<SandboxState | n
     if (next !== null && next.prefix !== run.value?.prefix) choose(next.settings)
     run.value = next
   })
-  const offered = computed(() => (state.value ? levelsOf(state.value.protocol, state.value.options, state.value.nodes.length) : LEVELS))
+  const offered = computed(() =>
+    state.value ? levelsOf(state.value.protocol, state.value.options, state.value.nodes.length) : LEVELS,
+  )
   watchEffect(() => {
     const [strongest] = offered.value
-    if (strongest && !offered.value.includes(settings.value.consistency)) choose({ consistency: strongest, model: 'kv' })
+    if (strongest && !offered.value.includes(settings.value.consistency))
+      choose({ consistency: strongest, model: 'kv' })
   })
 
   async function start(isConfirmed: boolean): Promise<void> {
@@ -32,8 +35,14 @@ export function useProbe(clusterId: string, state: Readonly<Ref<SandboxState | n
     else toasts.fail(t('probe.notStarted'), started.error, `${clusterId} probe`)
   }
   return reactive({
-    run, settings, offered, choose, start,
-    hasTransactions: computed(() => offered.value.includes('strong') && (!state.value || PROTOCOLS[state.value.protocol].leaderless !== true)),
+    run,
+    settings,
+    offered,
+    choose,
+    start,
+    hasTransactions: computed(
+      () => offered.value.includes('strong') && (!state.value || PROTOCOLS[state.value.protocol].leaderless !== true),
+    ),
     hosts: computed(() => [...new Set(state.value?.nodes.flatMap(({ host }) => host ?? []))]),
     isRunning: computed(() => run.value !== null && run.value.phase !== 'done'),
     cancel: () => void client.call('probe.cancel', { clusterId }),

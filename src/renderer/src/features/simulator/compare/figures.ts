@@ -12,7 +12,8 @@ export interface Column {
   readonly atMs?: (figures: Figures) => number | null
 }
 
-const longestPause = ({ pauses }: Figures): number | null => pauses.toSorted((a, b) => (b.untilMs - b.atMs) - (a.untilMs - a.atMs))[0]?.atMs ?? null
+const longestPause = ({ pauses }: Figures): number | null =>
+  pauses.toSorted((a, b) => b.untilMs - b.atMs - (a.untilMs - a.atMs))[0]?.atMs ?? null
 
 export const COLUMNS: readonly Column[] = [
   { name: 'writes', digits: 0, best: 'most', value: (each) => each.writesPerSecond },
@@ -20,7 +21,13 @@ export const COLUMNS: readonly Column[] = [
   { name: 'p99', digits: 0, best: 'least', value: (each) => each.p99Ms },
   { name: 'without', digits: 1, best: 'least', value: (each) => each.withoutWritesMs / 1_000, atMs: longestPause },
   { name: 'lost', digits: 0, best: 'none', value: (each) => each.lost, atMs: (each) => each.lostAtMs },
-  { name: 'stale', digits: 1, best: 'none', value: (each) => (each.reads === 0 ? null : 100 * each.staleReads / each.reads), atMs: (each) => each.staleAtMs },
+  {
+    name: 'stale',
+    digits: 1,
+    best: 'none',
+    value: (each) => (each.reads === 0 ? null : (100 * each.staleReads) / each.reads),
+    atMs: (each) => each.staleAtMs,
+  },
   { name: 'bytes', digits: 0, best: 'least', value: (each) => each.busiestBytes },
 ]
 
@@ -38,6 +45,8 @@ export type Need = keyof typeof NEEDS
 
 /** The whole length of the pauses that touch a fault. */
 export const pausedMs = ({ pauses }: Figures, band: { readonly atMs: number; readonly untilMs: number }): number =>
-  pauses.filter(({ atMs, untilMs }) => untilMs > band.atMs && atMs < band.untilMs).reduce((sum, { atMs, untilMs }) => sum + untilMs - atMs, 0)
+  pauses
+    .filter(({ atMs, untilMs }) => untilMs > band.atMs && atMs < band.untilMs)
+    .reduce((sum, { atMs, untilMs }) => sum + untilMs - atMs, 0)
 
 export const letterOf = (band: number): string => String.fromCharCode(0x41 + band)

@@ -7,10 +7,20 @@ import { SimulatorLink } from '../../../composables/simulation/link'
 import type { MeasuredRun } from '../../../composables/simulation/messages'
 import type { Need } from './figures'
 
-export const LOADS = [{ writers: 1, readers: 1, valueBytes: 256 }, { writers: 6, readers: 3, valueBytes: 256 }, { writers: 20, readers: 10, valueBytes: 256 }, { writers: 6, readers: 3, valueBytes: 1_024 }] as const
+export const LOADS = [
+  { writers: 1, readers: 1, valueBytes: 256 },
+  { writers: 6, readers: 3, valueBytes: 256 },
+  { writers: 20, readers: 10, valueBytes: 256 },
+  { writers: 6, readers: 3, valueBytes: 1_024 },
+] as const
 
 export const useComparison = defineStore('comparison', () => {
-  const choices = ref<{ seed: number; tolerates: Comparison['tolerates']; hasFaults: boolean; load: number }>({ seed: 1, tolerates: 1, hasFaults: true, load: 1 })
+  const choices = ref<{ seed: number; tolerates: Comparison['tolerates']; hasFaults: boolean; load: number }>({
+    seed: 1,
+    tolerates: 1,
+    hasFaults: true,
+    load: 1,
+  })
   const needs = ref<Record<Need, boolean>>({ durable: false, fresh: false, locks: false, liars: false })
   const runs = shallowRef<readonly MeasuredRun[]>([])
   const failure = ref<string | null>(null)
@@ -30,7 +40,8 @@ export const useComparison = defineStore('comparison', () => {
     failure.value = null
     isRunning.value = true
     link.begin()
-    for (const protocol of PROTOCOL_NAMES) link.ask({ kind: 'measure', plan: comparisonPlan(protocol, { ...rest, ...(LOADS[load] ?? LOADS[0]) }) })
+    for (const protocol of PROTOCOL_NAMES)
+      link.ask({ kind: 'measure', plan: comparisonPlan(protocol, { ...rest, ...(LOADS[load] ?? LOADS[0]) }) })
   }
   onScopeDispose(stop)
   return { choices, needs, runs, failure, isRunning, run, stop }

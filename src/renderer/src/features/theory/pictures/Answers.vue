@@ -7,7 +7,9 @@ import { useWords } from '../words'
 const props = defineProps<{ film: ShardFilm; nowMs: number }>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const { say } = useWords()
-const asked = computed(() => props.film.requests.filter(({ askedAtMs }) => askedAtMs <= props.nowMs).sort((one, other) => one.at - other.at))
+const asked = computed(() =>
+  props.film.requests.filter(({ askedAtMs }) => askedAtMs <= props.nowMs).sort((one, other) => one.at - other.at),
+)
 </script>
 
 <template>
@@ -15,7 +17,9 @@ const asked = computed(() => props.film.requests.filter(({ askedAtMs }) => asked
     <h3 v-if="asked.length > 0" class="faint">{{ say('requests') }}</h3>
     <ol>
       <li v-for="{ at, label, answer, askedAtMs, answeredAtMs } of asked" :key="at">
-        <button type="button" class="tabular" :title="say('goThere')" @click="emit('seek', askedAtMs)">{{ say('seconds', { n: (askedAtMs / 1_000).toFixed(1) }) }}</button>
+        <button type="button" class="tabular" :title="say('goThere')" @click="emit('seek', askedAtMs)">
+          {{ say('seconds', { n: (askedAtMs / 1_000).toFixed(1) }) }}
+        </button>
         <span>{{ say(label) }}</span>
         <b>{{ answeredAtMs <= nowMs ? say(answer) : '…' }}</b>
       </li>
@@ -24,10 +28,39 @@ const asked = computed(() => props.film.requests.filter(({ askedAtMs }) => asked
 </template>
 
 <style scoped>
-.answers { flex: 1 1 270px; min-width: 0; }
-h3 { font-size: var(--text-s); font-weight: var(--weight-normal); }
-li { display: flex; align-items: baseline; gap: var(--space-2); border-top: 1px solid var(--line); }
-button { flex: none; width: 3.8em; min-height: 26px; padding: 0; border: 0; background: none; color: var(--accent); font-size: var(--text-s); text-align: left; cursor: pointer; }
-span { flex: none; color: var(--text-2); }
-b { flex: 1; font-weight: var(--weight-medium); text-align: right; }
+.answers {
+  flex: 1 1 270px;
+  min-width: 0;
+}
+h3 {
+  font-size: var(--text-s);
+  font-weight: var(--weight-normal);
+}
+li {
+  display: flex;
+  align-items: baseline;
+  gap: var(--space-2);
+  border-top: 1px solid var(--line);
+}
+button {
+  flex: none;
+  width: 3.8em;
+  min-height: 26px;
+  padding: 0;
+  border: 0;
+  background: none;
+  color: var(--accent);
+  font-size: var(--text-s);
+  text-align: left;
+  cursor: pointer;
+}
+span {
+  flex: none;
+  color: var(--text-2);
+}
+b {
+  flex: 1;
+  font-weight: var(--weight-medium);
+  text-align: right;
+}
 </style>

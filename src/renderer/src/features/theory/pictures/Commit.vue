@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** A lane for each group, with its locks, their outcomes and its outages. Below it: the transaction that was last in doubt, and the clients' answers. */
+/**
+ * A lane for each group, with its locks, their outcomes and its outages. Below it: the transaction that was last in
+ * doubt, and the clients' answers.
+ */
 import { computed } from 'vue'
 import type { GroupSpan } from '../../../../../theory/shards/types'
 import DoubtDrawing from '../../../composables/shards/DoubtDrawing.vue'
@@ -18,7 +21,10 @@ const WORDS = {
   abort: { en: '✗ aborts', zh: '✗ 中止' },
   down: { en: 'down', zh: '停机' },
   cut: { en: 'cut off', zh: '被隔开' },
-  doubt: { en: 'The transaction in doubt, as the console saw it at {n} s', zh: '控制台在第 {n} 秒看到的悬而未决的事务' },
+  doubt: {
+    en: 'The transaction in doubt, as the console saw it at {n} s',
+    zh: '控制台在第 {n} 秒看到的悬而未决的事务',
+  },
 }
 /** A shorter lock has no room for its word. */
 const WORDED_MS = 2_500
@@ -26,13 +32,30 @@ const { whole, frame, frames, latest } = useShardFilm(props)
 const shownMs = computed(() => Math.min(props.nowMs, whole.value.durationMs))
 const share = (ms: number): string => `${(100 * ms) / whole.value.durationMs}%`
 function placed<Span extends GroupSpan>(spans: readonly Span[], group: number) {
-  return spans.filter((span) => span.group === group && span.fromMs <= shownMs.value).map((span) => {
-    const forMs = Math.min(span.untilMs ?? Infinity, shownMs.value) - span.fromMs
-    return { ...span, forMs, isOver: (span.untilMs ?? Infinity) <= shownMs.value, style: { left: share(span.fromMs), width: share(forMs) } }
-  })
+  return spans
+    .filter((span) => span.group === group && span.fromMs <= shownMs.value)
+    .map((span) => {
+      const forMs = Math.min(span.untilMs ?? Infinity, shownMs.value) - span.fromMs
+      return {
+        ...span,
+        forMs,
+        isOver: (span.untilMs ?? Infinity) <= shownMs.value,
+        style: { left: share(span.fromMs), width: share(forMs) },
+      }
+    })
 }
-const lanes = computed(() => frame.value.groups.map(({ id }) => ({ id, locks: placed(whole.value.locks, id), outages: placed(whole.value.outages, id) })))
-const doubt = computed(() => frames.value.findLast(({ inDoubt }) => inDoubt?.isBlocked === true) ?? frames.value.findLast(({ inDoubt }) => inDoubt !== null))
+const lanes = computed(() =>
+  frame.value.groups.map(({ id }) => ({
+    id,
+    locks: placed(whole.value.locks, id),
+    outages: placed(whole.value.outages, id),
+  })),
+)
+const doubt = computed(
+  () =>
+    frames.value.findLast(({ inDoubt }) => inDoubt?.isBlocked === true) ??
+    frames.value.findLast(({ inDoubt }) => inDoubt !== null),
+)
 </script>
 
 <template>
@@ -41,9 +64,12 @@ const doubt = computed(() => frames.value.findLast(({ inDoubt }) => inDoubt?.isB
       <template v-for="{ id, locks, outages } of lanes" :key="id">
         <b>{{ say(WORDS.group, { n: id }) }}</b>
         <div class="lane">
-          <span v-for="{ kind, fromMs, style } of outages" :key="`out ${fromMs}`" class="outage" :style="style">{{ say(WORDS[kind]) }}</span>
+          <span v-for="{ kind, fromMs, style } of outages" :key="`out ${fromMs}`" class="outage" :style="style">{{
+            say(WORDS[kind])
+          }}</span>
           <span v-for="{ fromMs, forMs, isOver, outcome, style } of locks" :key="fromMs" class="lock" :style="style">
-            {{ forMs >= WORDED_MS ? say(WORDS.locked) : '' }}<em v-if="isOver && outcome" :class="outcome">{{ say(WORDS[outcome]) }}</em>
+            {{ forMs >= WORDED_MS ? say(WORDS.locked) : ''
+            }}<em v-if="isOver && outcome" :class="outcome">{{ say(WORDS[outcome]) }}</em>
           </span>
           <i :style="{ left: share(shownMs) }" />
         </div>
@@ -61,17 +87,72 @@ const doubt = computed(() => frames.value.findLast(({ inDoubt }) => inDoubt?.isB
 </template>
 
 <style scoped>
-.commit-picture { display: flex; flex-wrap: wrap; gap: var(--space-2) var(--space-5); padding: var(--space-3); }
-.lanes { display: grid; flex: 0 0 100%; grid-template-columns: auto minmax(0, 1fr); align-items: center; gap: var(--space-1) var(--space-3); }
-.lanes p { grid-column: 2; min-height: 1.5em; }
-b { font-weight: var(--weight-strong); }
-.lane { position: relative; height: 46px; border-radius: var(--radius-s); background: var(--surface-1); font-size: var(--text-s); }
-.lane > * { position: absolute; white-space: nowrap; }
-.outage { inset-block: 0; background: var(--state-lost-soft); color: var(--state-lost); text-indent: 4px; }
-.lock { bottom: 4px; min-width: 3px; height: 20px; border-radius: 3px; background: var(--state-risk); color: var(--surface-2); line-height: 20px; text-align: center; }
-em { position: absolute; left: calc(100% + 4px); color: var(--text-1); font-style: normal; font-weight: var(--weight-strong); }
-em.commit { color: var(--state-ok); }
-i { inset-block: -2px; border-left: 1.5px solid var(--accent); }
-figure { flex: 2 1 440px; min-width: 0; }
-figcaption { font-size: var(--text-s); }
+.commit-picture {
+  display: flex;
+  flex-wrap: wrap;
+  gap: var(--space-2) var(--space-5);
+  padding: var(--space-3);
+}
+.lanes {
+  display: grid;
+  flex: 0 0 100%;
+  grid-template-columns: auto minmax(0, 1fr);
+  align-items: center;
+  gap: var(--space-1) var(--space-3);
+}
+.lanes p {
+  grid-column: 2;
+  min-height: 1.5em;
+}
+b {
+  font-weight: var(--weight-strong);
+}
+.lane {
+  position: relative;
+  height: 46px;
+  border-radius: var(--radius-s);
+  background: var(--surface-1);
+  font-size: var(--text-s);
+}
+.lane > * {
+  position: absolute;
+  white-space: nowrap;
+}
+.outage {
+  inset-block: 0;
+  background: var(--state-lost-soft);
+  color: var(--state-lost);
+  text-indent: 4px;
+}
+.lock {
+  bottom: 4px;
+  min-width: 3px;
+  height: 20px;
+  border-radius: 3px;
+  background: var(--state-risk);
+  color: var(--surface-2);
+  line-height: 20px;
+  text-align: center;
+}
+em {
+  position: absolute;
+  left: calc(100% + 4px);
+  color: var(--text-1);
+  font-style: normal;
+  font-weight: var(--weight-strong);
+}
+em.commit {
+  color: var(--state-ok);
+}
+i {
+  inset-block: -2px;
+  border-left: 1.5px solid var(--accent);
+}
+figure {
+  flex: 2 1 440px;
+  min-width: 0;
+}
+figcaption {
+  font-size: var(--text-s);
+}
 </style>

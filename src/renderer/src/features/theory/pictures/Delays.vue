@@ -7,39 +7,93 @@ import type { PictureProps } from './props'
 
 const props = defineProps<PictureProps>()
 const { say } = useWords()
-const CAPTION = { en: 'How long each message took. {over} of {all} so far took longer than Δ.', zh: '每条消息的耗时。到目前为止，{all} 条中有 {over} 条超过 Δ。' }
+const CAPTION = {
+  en: 'How long each message took. {over} of {all} so far took longer than Δ.',
+  zh: '每条消息的耗时。到目前为止，{all} 条中有 {over} 条超过 Δ。',
+}
 const [LEFT_PX, RIGHT_PX, TOP_PX, BOTTOM_PX] = [64, 20, 12, 22]
 const room = useRoom(useTemplateRef<SVGSVGElement>('root'))
 const deltaMs = computed(() => Number(props.settings['deltaMs']))
 const endMs = computed(() => props.film?.endMs ?? 1)
 const messages = computed(() => props.film?.messages)
-const all = computed(() => (messages.value ?? []).filter(({ lost }) => !lost).map(({ sentMs, arrivesMs }) => ({ sentMs, tookMs: arrivesMs - sentMs })))
+const all = computed(() =>
+  (messages.value ?? [])
+    .filter(({ lost }) => !lost)
+    .map(({ sentMs, arrivesMs }) => ({ sentMs, tookMs: arrivesMs - sentMs })),
+)
 /** A heavy tail would flatten all other bars, so the longest ones are cut at the top. */
-const topMs = computed(() => Math.min(4 * deltaMs.value, Math.max(1.5 * deltaMs.value, ...all.value.map(({ tookMs }) => tookMs))))
+const topMs = computed(() =>
+  Math.min(4 * deltaMs.value, Math.max(1.5 * deltaMs.value, ...all.value.map(({ tookMs }) => tookMs))),
+)
 const x = (atMs: number): number => LEFT_PX + (atMs / endMs.value) * (room.value.width - LEFT_PX - RIGHT_PX)
-const y = (ms: number): number => TOP_PX + (1 - Math.min(1, ms / topMs.value)) * (room.value.height - TOP_PX - BOTTOM_PX)
-const bars = computed(() => Map.groupBy(all.value, ({ sentMs, tookMs }) => (sentMs > props.nowMs ? 'later' : tookMs > deltaMs.value + 1 ? 'over' : 'within')))
-const counts = computed(() => ({ over: bars.value.get('over')?.length ?? 0, all: all.value.length - (bars.value.get('later')?.length ?? 0) }))
+const y = (ms: number): number =>
+  TOP_PX + (1 - Math.min(1, ms / topMs.value)) * (room.value.height - TOP_PX - BOTTOM_PX)
+const bars = computed(() =>
+  Map.groupBy(all.value, ({ sentMs, tookMs }) =>
+    sentMs > props.nowMs ? 'later' : tookMs > deltaMs.value + 1 ? 'over' : 'within',
+  ),
+)
+const counts = computed(() => ({
+  over: bars.value.get('over')?.length ?? 0,
+  all: all.value.length - (bars.value.get('later')?.length ?? 0),
+}))
 </script>
 
 <template>
   <figure>
     <figcaption class="faint">{{ say(CAPTION, counts) }}</figcaption>
     <svg ref="root" aria-hidden="true">
-      <path v-for="kind of (['later', 'within', 'over'] as const)" :key="kind" :class="kind" :d="bars.get(kind)?.map(({ sentMs, tookMs }) => `M${x(sentMs)} ${y(0)}V${y(tookMs)}`).join('')" />
+      <path
+        v-for="kind of ['later', 'within', 'over'] as const"
+        :key="kind"
+        :class="kind"
+        :d="
+          bars
+            .get(kind)
+            ?.map(({ sentMs, tookMs }) => `M${x(sentMs)} ${y(0)}V${y(tookMs)}`)
+            .join('')
+        "
+      />
       <path class="bound" :d="`M${LEFT_PX} ${y(deltaMs)}H${x(endMs)}`" />
-      <text v-for="ms of [0, deltaMs, topMs]" :key="ms" :x="LEFT_PX - 6" :y="y(ms) + 4" text-anchor="end">{{ ms === deltaMs ? `Δ = ${ms}` : say('milliseconds', { n: Math.round(ms) }) }}</text>
-      <text v-for="atMs of [0, endMs / 2, endMs]" :key="`at ${atMs}`" :x="x(atMs)" :y="y(0) + 16" text-anchor="middle">{{ say('seconds', { n: atMs / 1_000 }) }}</text>
+      <text v-for="ms of [0, deltaMs, topMs]" :key="ms" :x="LEFT_PX - 6" :y="y(ms) + 4" text-anchor="end">
+        {{ ms === deltaMs ? `Δ = ${ms}` : say('milliseconds', { n: Math.round(ms) }) }}
+      </text>
+      <text v-for="atMs of [0, endMs / 2, endMs]" :key="`at ${atMs}`" :x="x(atMs)" :y="y(0) + 16" text-anchor="middle">
+        {{ say('seconds', { n: atMs / 1_000 }) }}
+      </text>
     </svg>
   </figure>
 </template>
 
 <style scoped>
-figure { display: flex; flex: 1; flex-direction: column; min-height: 0; padding: var(--space-2) var(--space-3); }
-svg { flex: 1 1 0; width: 100%; min-height: 0; }
-text { fill: var(--text-2); font-size: 11px; }
-.later { stroke: var(--line); }
-.within { stroke: var(--accent); }
-.over { stroke: var(--state-lost); stroke-width: 1.5; }
-.bound { stroke: var(--text-1); stroke-dasharray: 5 3; }
+figure {
+  display: flex;
+  flex: 1;
+  flex-direction: column;
+  min-height: 0;
+  padding: var(--space-2) var(--space-3);
+}
+svg {
+  flex: 1 1 0;
+  width: 100%;
+  min-height: 0;
+}
+text {
+  fill: var(--text-2);
+  font-size: 11px;
+}
+.later {
+  stroke: var(--line);
+}
+.within {
+  stroke: var(--accent);
+}
+.over {
+  stroke: var(--state-lost);
+  stroke-width: 1.5;
+}
+.bound {
+  stroke: var(--text-1);
+  stroke-dasharray: 5 3;
+}
 </style>

@@ -9,13 +9,32 @@ import type { PictureProps } from './props'
 const props = defineProps<PictureProps>()
 const emit = defineEmits<{ seek: [atMs: number] }>()
 const range = computed(() => ({ fromMs: ORIGIN_MS, toMs: ORIGIN_MS + (props.film?.endMs ?? 0) }))
-const lanes = computed(() => (props.film ? lanesOf(props.film.frame.timeline, props.film.frame.nodes.map(({ id }) => ({ id, name: id })), range.value) : []))
+const lanes = computed(() =>
+  props.film
+    ? lanesOf(
+        props.film.frame.timeline,
+        props.film.frame.nodes.map(({ id }) => ({ id, name: id })),
+        range.value,
+      )
+    : [],
+)
 </script>
 
 <template>
-  <div class="epochs"><EpochTimelineView :lanes="lanes" :range="range" :moment-ms="ORIGIN_MS + nowMs" :pending="false" @seek="emit('seek', $event - ORIGIN_MS)" /></div>
+  <div class="epochs">
+    <EpochTimelineView
+      :lanes="lanes"
+      :range="range"
+      :moment-ms="ORIGIN_MS + nowMs"
+      :pending="false"
+      @seek="emit('seek', $event - ORIGIN_MS)"
+    />
+  </div>
 </template>
 
 <style scoped>
-.epochs { margin: auto 0; padding: var(--space-2) var(--space-3); }
+.epochs {
+  margin: auto 0;
+  padding: var(--space-2) var(--space-3);
+}
 </style>

@@ -10,7 +10,10 @@ import Bars from './Bars.vue'
 const { say } = useWords()
 const WORDS = {
   cost: { en: '{bytes} bytes, {ms} ms', zh: '{bytes} 字节，{ms} 毫秒' },
-  done: { en: 'Key shares of {group}: {client} and {server} bytes.', zh: '{group} 的密钥份额：{client} 和 {server} 字节。' },
+  done: {
+    en: 'Key shares of {group}: {client} and {server} bytes.',
+    zh: '{group} 的密钥份额：{client} 和 {server} 字节。',
+  },
   unsupported: { en: 'The runtime of the console lacks {group}.', zh: '控制台的运行环境不支持 {group}。' },
   failed: { en: 'The handshake with {group} failed: {message}', zh: '{group} 握手失败：{message}' },
   again: { en: 'Connect again', zh: '重新连接' },
@@ -18,13 +21,19 @@ const WORDS = {
 const client = useConsole()
 const handshakes = shallowRef<readonly Handshake[]>([])
 const failure = shallowRef<string | null>(null)
-const bars = computed(() => handshakes.value.flatMap((each) => {
-  if (each.state !== 'done') return []
-  const bytes = each.client.bytes + each.server.bytes
-  return [{ name: each.group, value: bytes, text: say(WORDS.cost, { bytes, ms: each.tookMs.toFixed(1) }) }]
-}))
+const bars = computed(() =>
+  handshakes.value.flatMap((each) => {
+    if (each.state !== 'done') return []
+    const bytes = each.client.bytes + each.server.bytes
+    return [{ name: each.group, value: bytes, text: say(WORDS.cost, { bytes, ms: each.tookMs.toFixed(1) }) }]
+  }),
+)
 const wordsOf = (each: Handshake): string =>
-  say(WORDS[each.state], { group: each.group, ...(each.state === 'done' && { client: each.client.keyShareBytes, server: each.server.keyShareBytes }), ...(each.state === 'failed' && { message: each.message }) })
+  say(WORDS[each.state], {
+    group: each.group,
+    ...(each.state === 'done' && { client: each.client.keyShareBytes, server: each.server.keyShareBytes }),
+    ...(each.state === 'failed' && { message: each.message }),
+  })
 
 async function measure(): Promise<void> {
   const measured = await client.call('system.handshakes', {})

@@ -33,13 +33,27 @@ const resizes = computed(() => whole.value.resizes.filter(({ untilMs }) => until
     <div class="figures">
       <h3 class="faint">{{ say(WORDS.load) }}</h3>
       <ol>
-        <li v-for="{ id, keys, state } of frame.groups" :key="id" :class="[state, { lit: lit === id }]" :aria-label="say(WORDS.group, { id, keys })" @pointerenter="pointed = id" @pointerleave="pointed = null">
-          <small class="tabular">{{ keys.toLocaleString('en') }}</small><i :style="{ height: `${(64 * keys) / most}px` }" /><b>{{ id }}</b>
+        <li
+          v-for="{ id, keys, state } of frame.groups"
+          :key="id"
+          :class="[state, { lit: lit === id }]"
+          :aria-label="say(WORDS.group, { id, keys })"
+          @pointerenter="pointed = id"
+          @pointerleave="pointed = null"
+        >
+          <small class="tabular">{{ keys.toLocaleString('en') }}</small
+          ><i :style="{ height: `${(64 * keys) / most}px` }" /><b>{{ id }}</b>
         </li>
       </ol>
       <template v-for="{ fromMs, from, to, keys, moved, movedByModulo } of resizes" :key="fromMs">
         <h3 class="faint">{{ say(WORDS.resize, { from, to }) }}</h3>
-        <Bars :most="keys" :bars="[{ name: say(WORDS.ring), value: moved, tone: 'accent' }, { name: say(WORDS.modulo), value: movedByModulo }]" />
+        <Bars
+          :most="keys"
+          :bars="[
+            { name: say(WORDS.ring), value: moved, tone: 'accent' },
+            { name: say(WORDS.modulo), value: movedByModulo },
+          ]"
+        />
       </template>
       <p class="faint">{{ latest ? say(latest.text) : '' }}</p>
     </div>
@@ -47,16 +61,62 @@ const resizes = computed(() => whole.value.resizes.filter(({ untilMs }) => until
 </template>
 
 <style scoped>
-.ring-picture { --ring-size: clamp(280px, 42vh, 560px); display: flex; flex: 1; flex-wrap: wrap; align-items: center; gap: var(--space-2) var(--space-4); padding: var(--space-2) var(--space-3); }
-.drawing { flex: 1 1 280px; }
-.figures { display: grid; flex: 1 1 320px; gap: var(--space-1); min-width: 0; }
-h3 { margin-top: var(--space-2); font-size: var(--text-s); font-weight: var(--weight-normal); }
-ol { display: flex; align-items: end; gap: 3px; height: 104px; }
-li { display: grid; flex: 1 1 0; grid-template-columns: minmax(0, 1fr); justify-items: center; }
-li small { font-size: 11px; }
-i { width: 100%; min-height: 1px; border-radius: 2px 2px 0 0; background: var(--text-3); }
-.lit i { background: var(--accent); }
-.leaderless i { background: var(--state-lost); }
-b { font-size: var(--text-s); font-weight: var(--weight-medium); }
-p { min-height: 3em; margin-top: var(--space-2); }
+.ring-picture {
+  --ring-size: clamp(280px, 42vh, 560px);
+  display: flex;
+  flex: 1;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: var(--space-2) var(--space-4);
+  padding: var(--space-2) var(--space-3);
+}
+.drawing {
+  flex: 1 1 280px;
+}
+.figures {
+  display: grid;
+  flex: 1 1 320px;
+  gap: var(--space-1);
+  min-width: 0;
+}
+h3 {
+  margin-top: var(--space-2);
+  font-size: var(--text-s);
+  font-weight: var(--weight-normal);
+}
+ol {
+  display: flex;
+  align-items: end;
+  gap: 3px;
+  height: 104px;
+}
+li {
+  display: grid;
+  flex: 1 1 0;
+  grid-template-columns: minmax(0, 1fr);
+  justify-items: center;
+}
+li small {
+  font-size: 11px;
+}
+i {
+  width: 100%;
+  min-height: 1px;
+  border-radius: 2px 2px 0 0;
+  background: var(--text-3);
+}
+.lit i {
+  background: var(--accent);
+}
+.leaderless i {
+  background: var(--state-lost);
+}
+b {
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+}
+p {
+  min-height: 3em;
+  margin-top: var(--space-2);
+}
 </style>

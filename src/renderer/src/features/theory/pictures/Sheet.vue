@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** A run on real processes: the cluster as its members saw it, beside what the checkers compared. A press on a row lights its member or link. */
+/**
+ * A run on real processes: the cluster as its members saw it, beside what the checkers compared. A press on a row
+ * lights its member or link.
+ */
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { derive } from '../../../../../core/observe'
@@ -19,10 +22,14 @@ const nodes = computed(() => drawingNodes(derivation.value?.topology.nodes ?? []
 const links = computed(() => (derivation.value ? drawingLinks(derivation.value, [], t, locale.value) : []))
 
 const chosen = ref<{ readonly place: string; readonly nodeIds: readonly string[] } | null>(null)
-watch(real, () => { chosen.value = null })
+watch(real, () => {
+  chosen.value = null
+})
 const lit = computed(() => {
   const [from = null, to, ...more] = chosen.value?.nodeIds ?? []
-  return from !== null && to !== undefined && more.length === 0 ? { node: null, link: { from, to } } : { node: from, link: null }
+  return from !== null && to !== undefined && more.length === 0
+    ? { node: null, link: { from, to } }
+    : { node: from, link: null }
 })
 const inWords = (cell: string | Text): string => (typeof cell === 'string' ? cell : say(cell))
 </script>
@@ -30,15 +37,35 @@ const inWords = (cell: string | Text): string => (typeof cell === 'string' ? cel
 <template>
   <div v-if="real" class="sheet">
     <div class="members">
-      <ClusterDrawing show-rtt :label="say(side.title)" :nodes="nodes" :links="links" :selected-node="lit.node" :selected-link="lit.link" @select="chosen = { place: '', nodeIds: [$event] }" @clear="chosen = null" />
+      <ClusterDrawing
+        show-rtt
+        :label="say(side.title)"
+        :nodes="nodes"
+        :links="links"
+        :selected-node="lit.node"
+        :selected-link="lit.link"
+        @select="chosen = { place: '', nodeIds: [$event] }"
+        @clear="chosen = null"
+      />
     </div>
     <div v-if="nowMs > 0 && real.sheet.length > 0" class="tables">
       <table v-for="({ columns, rows }, which) of real.sheet" :key="which" class="tabular">
-        <thead><tr><th v-for="(column, at) of columns" :key="at" scope="col">{{ say(column) }}</th></tr></thead>
+        <thead>
+          <tr>
+            <th v-for="(column, at) of columns" :key="at" scope="col">{{ say(column) }}</th>
+          </tr>
+        </thead>
         <tbody>
-          <tr v-for="({ cells: [first = '', ...rest], nodeIds, isWrong }, row) of rows" :key="row" :class="{ wrong: isWrong }" @click="chosen = { place: `${which} ${row}`, nodeIds }">
+          <tr
+            v-for="({ cells: [first = '', ...rest], nodeIds, isWrong }, row) of rows"
+            :key="row"
+            :class="{ wrong: isWrong }"
+            @click="chosen = { place: `${which} ${row}`, nodeIds }"
+          >
             <th scope="row">
-              <button type="button" :aria-pressed="chosen?.place === `${which} ${row}`"><span v-if="isWrong" role="img" :aria-label="say(WRONG)">✗ </span>{{ inWords(first) }}</button>
+              <button type="button" :aria-pressed="chosen?.place === `${which} ${row}`">
+                <span v-if="isWrong" role="img" :aria-label="say(WRONG)">✗ </span>{{ inWords(first) }}
+              </button>
             </th>
             <td v-for="(cell, at) of rest" :key="at">{{ inWords(cell) }}</td>
           </tr>
@@ -49,16 +76,70 @@ const inWords = (cell: string | Text): string => (typeof cell === 'string' ? cel
 </template>
 
 <style scoped>
-.sheet { display: flex; flex: 1; flex-wrap: wrap; min-width: 0; }
-.members { position: relative; flex: 1 1 260px; min-height: 250px; }
-.members > svg { position: absolute; }
-.tables { display: flex; flex: 2 1 auto; flex-direction: column; justify-content: center; gap: var(--space-3); min-width: 0; padding: var(--space-2) var(--space-3); overflow-x: auto; }
-table { width: 100%; border-collapse: collapse; font-size: var(--text-s); }
-th, td { padding: 0 6px; border-bottom: 1px solid var(--line); font-weight: inherit; text-align: left; }
-thead th { color: var(--text-2); font-weight: var(--weight-medium); vertical-align: bottom; }
-tbody tr { cursor: pointer; }
-tbody tr:hover, tr:has([aria-pressed='true']) { background: var(--surface-1); }
-button { min-width: 24px; min-height: 24px; padding: 0; border: 0; background: none; color: inherit; font: inherit; text-align: left; white-space: nowrap; }
-[aria-pressed='true'] { font-weight: var(--weight-medium); text-decoration: underline; }
-.wrong { color: var(--state-risk); }
+.sheet {
+  display: flex;
+  flex: 1;
+  flex-wrap: wrap;
+  min-width: 0;
+}
+.members {
+  position: relative;
+  flex: 1 1 260px;
+  min-height: 250px;
+}
+.members > svg {
+  position: absolute;
+}
+.tables {
+  display: flex;
+  flex: 2 1 auto;
+  flex-direction: column;
+  justify-content: center;
+  gap: var(--space-3);
+  min-width: 0;
+  padding: var(--space-2) var(--space-3);
+  overflow-x: auto;
+}
+table {
+  width: 100%;
+  border-collapse: collapse;
+  font-size: var(--text-s);
+}
+th,
+td {
+  padding: 0 6px;
+  border-bottom: 1px solid var(--line);
+  font-weight: inherit;
+  text-align: left;
+}
+thead th {
+  color: var(--text-2);
+  font-weight: var(--weight-medium);
+  vertical-align: bottom;
+}
+tbody tr {
+  cursor: pointer;
+}
+tbody tr:hover,
+tr:has([aria-pressed='true']) {
+  background: var(--surface-1);
+}
+button {
+  min-width: 24px;
+  min-height: 24px;
+  padding: 0;
+  border: 0;
+  background: none;
+  color: inherit;
+  font: inherit;
+  text-align: left;
+  white-space: nowrap;
+}
+[aria-pressed='true'] {
+  font-weight: var(--weight-medium);
+  text-decoration: underline;
+}
+.wrong {
+  color: var(--state-risk);
+}
 </style>

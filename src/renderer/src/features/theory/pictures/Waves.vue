@@ -1,5 +1,8 @@
 <script setup lang="ts">
-/** The way of the latest write through the members: a line for each of them, time to the right, and each kind of message in a colour. */
+/**
+ * The way of the latest write through the members: a line for each of them, time to the right, and each kind of message
+ * in a colour.
+ */
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { kindText } from '../../../composables/drawing/drawing'
@@ -13,7 +16,10 @@ import { wavesOf } from './waves'
 const props = defineProps<PictureProps>()
 const { t } = useI18n()
 const { say } = useWords()
-const CAPTION = { en: 'The messages that carry {client}’s “{request}”, from {from} to {until}', zh: '传递 {client} 的“{request}”的消息，从 {from} 到 {until}' }
+const CAPTION = {
+  en: 'The messages that carry {client}’s “{request}”, from {from} to {until}',
+  zh: '传递 {client} 的“{request}”的消息，从 {from} 到 {until}',
+}
 const [LEFT_PX, RIGHT_PX, HUES] = [44, 12, 7]
 const room = useRoom(useTemplateRef<SVGSVGElement>('root'))
 const operation = computed(() => {
@@ -21,39 +27,103 @@ const operation = computed(() => {
   return writes.findLast(({ invokedAt }) => (invokedAt ?? 0) <= props.nowMs) ?? writes[0]
 })
 const waves = computed(() => props.film && operation.value && wavesOf(props.film, operation.value))
-const lanes = computed(() => [...new Set([...props.film?.frame.nodes.map(({ id }) => id) ?? [], ...waves.value?.messages.flatMap(({ from, to }) => [from, to]) ?? []])])
+const lanes = computed(() => [
+  ...new Set([
+    ...(props.film?.frame.nodes.map(({ id }) => id) ?? []),
+    ...(waves.value?.messages.flatMap(({ from, to }) => [from, to]) ?? []),
+  ]),
+])
 const x = (atMs: number): number => {
   const { fromMs = 0, untilMs = 1 } = waves.value ?? {}
   return LEFT_PX + ((atMs - fromMs) / Math.max(1, untilMs - fromMs)) * (room.value.width - LEFT_PX - RIGHT_PX)
 }
 const y = (lane: string): number => ((lanes.value.indexOf(lane) + 0.5) / lanes.value.length) * room.value.height
-const hueOf = (of: string): string => `var(--series-${1 + ((waves.value?.kinds.findIndex(({ kind }) => kind === of) ?? 0) % HUES)})`
+const hueOf = (of: string): string =>
+  `var(--series-${1 + ((waves.value?.kinds.findIndex(({ kind }) => kind === of) ?? 0) % HUES)})`
 </script>
 
 <template>
   <figure>
     <figcaption v-if="operation && waves" class="faint">
-      {{ say(CAPTION, { client: String(operation.process), request: `${verbOf(operation)} ${plain(operation.key)}`, from: clockOf(waves.fromMs), until: clockOf(waves.untilMs) }) }}
+      {{
+        say(CAPTION, {
+          client: String(operation.process),
+          request: `${verbOf(operation)} ${plain(operation.key)}`,
+          from: clockOf(waves.fromMs),
+          until: clockOf(waves.untilMs),
+        })
+      }}
     </figcaption>
     <svg ref="root" aria-hidden="true">
-      <g v-for="lane of lanes" :key="lane"><text x="0" :y="y(lane) + 4">{{ lane }}</text><line class="lane" :x1="LEFT_PX" x2="100%" :y1="y(lane)" :y2="y(lane)" /></g>
-      <g v-for="{ id, from, to, message, sentMs, arrivesMs, lost } of waves?.messages" :key="id" :class="{ later: sentMs > nowMs, lost }" :style="{ color: hueOf(message) }">
-        <line :x1="x(sentMs)" :y1="y(from)" :x2="x(arrivesMs)" :y2="y(to)" /><circle v-if="!lost" :cx="x(arrivesMs)" :cy="y(to)" r="3" />
+      <g v-for="lane of lanes" :key="lane">
+        <text x="0" :y="y(lane) + 4">{{ lane }}</text>
+        <line class="lane" :x1="LEFT_PX" x2="100%" :y1="y(lane)" :y2="y(lane)" />
+      </g>
+      <g
+        v-for="{ id, from, to, message, sentMs, arrivesMs, lost } of waves?.messages"
+        :key="id"
+        :class="{ later: sentMs > nowMs, lost }"
+        :style="{ color: hueOf(message) }"
+      >
+        <line :x1="x(sentMs)" :y1="y(from)" :x2="x(arrivesMs)" :y2="y(to)" />
+        <circle v-if="!lost" :cx="x(arrivesMs)" :cy="y(to)" r="3" />
       </g>
     </svg>
-    <ol><li v-for="{ kind, count } of waves?.kinds" :key="kind"><i :style="{ background: hueOf(kind) }" />{{ kindText(kind, t) }} × {{ count }}</li></ol>
+    <ol>
+      <li v-for="{ kind, count } of waves?.kinds" :key="kind">
+        <i :style="{ background: hueOf(kind) }" />{{ kindText(kind, t) }} × {{ count }}
+      </li>
+    </ol>
   </figure>
 </template>
 
 <style scoped>
-figure { display: flex; flex: 1; flex-direction: column; min-height: 0; padding: var(--space-2) var(--space-3); }
-svg { flex: 1 1 0; width: 100%; min-height: 0; }
-text { fill: var(--text-1); font-size: var(--text-s); font-weight: var(--weight-medium); }
-line { stroke: currentcolor; stroke-width: 1.4; }
-circle { fill: currentcolor; }
-.lane { stroke: var(--line-strong); stroke-width: 1; }
-.later { opacity: 0.18; }
-.lost line { stroke-dasharray: 3 3; }
-ol { display: flex; flex-wrap: wrap; gap: 0 var(--space-3); color: var(--text-2); font-size: var(--text-s); }
-i { display: inline-block; width: 12px; height: 3px; margin-right: var(--space-1); vertical-align: middle; }
+figure {
+  display: flex;
+  flex: 1;
+  flex-direction: column;
+  min-height: 0;
+  padding: var(--space-2) var(--space-3);
+}
+svg {
+  flex: 1 1 0;
+  width: 100%;
+  min-height: 0;
+}
+text {
+  fill: var(--text-1);
+  font-size: var(--text-s);
+  font-weight: var(--weight-medium);
+}
+line {
+  stroke: currentcolor;
+  stroke-width: 1.4;
+}
+circle {
+  fill: currentcolor;
+}
+.lane {
+  stroke: var(--line-strong);
+  stroke-width: 1;
+}
+.later {
+  opacity: 0.18;
+}
+.lost line {
+  stroke-dasharray: 3 3;
+}
+ol {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 0 var(--space-3);
+  color: var(--text-2);
+  font-size: var(--text-s);
+}
+i {
+  display: inline-block;
+  width: 12px;
+  height: 3px;
+  margin-right: var(--space-1);
+  vertical-align: middle;
+}
 </style>

@@ -7,7 +7,9 @@ export function useShardFilm(props: PictureProps) {
   const whole = computed(() => present(props.side.shards, 'the side ran with shards'))
   const frames = computed(() => whole.value.frames.filter(({ atMs }, at) => at === 0 || atMs <= props.nowMs))
   return {
-    whole, frames, frame: computed(() => present(frames.value.at(-1), 'a film has a frame')),
+    whole,
+    frames,
+    frame: computed(() => present(frames.value.at(-1), 'a film has a frame')),
     latest: computed(() => whole.value.steps.findLast(({ atMs }) => atMs <= props.nowMs)),
   }
 }

@@ -13,7 +13,9 @@ export function wavesOf({ messages: all, endMs }: Reel, { invokedAt, completedAt
   const messages = during.slice(-MESSAGES_MAX)
   const waves = [...Map.groupBy(messages, ({ message }) => message)]
   return {
-    messages, untilMs, fromMs: during.length > messages.length ? messages[0]?.sentMs ?? askedMs : askedMs,
+    messages,
+    untilMs,
+    fromMs: during.length > messages.length ? (messages[0]?.sentMs ?? askedMs) : askedMs,
     kinds: waves.map(([kind, { length }]) => ({ kind, count: length })),
     /** When each kind has arrived everywhere. */
     stopsMs: waves.map(([, wave]) => Math.min(untilMs, Math.max(...wave.map(({ arrivesMs }) => arrivesMs)))),
